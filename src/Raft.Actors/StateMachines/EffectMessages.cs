@@ -26,6 +26,12 @@ internal sealed record WantedEffects(IReadOnlySet<Guid> Except, int Max, IReadOn
 {
     /// <summary>How often the requester has forgotten what it has had.</summary>
     public int Round { get; init; }
+
+    /// <summary>The first effect that it has not read.</summary>
+    public EffectPosition From { get; init; }
+
+    /// <summary>Where it also wants a page of effects that it has passed over; null for nowhere.</summary>
+    public EffectPosition? BacklogFrom { get; init; }
 }
 
 /// <summary>The next effects to deliver.</summary>
@@ -38,6 +44,15 @@ internal sealed record DueEffects(IReadOnlyList<Effect> Effects, TimeSpan? NextI
 
     /// <summary>The <see cref="WantedEffects.Round"/> of the question; null if the answer does not depend on it.</summary>
     public int? Round { get; init; }
+
+    /// <summary>Where the effects were read from; null if the node has read none.</summary>
+    public EffectPosition? From { get; init; }
+
+    /// <inheritdoc cref="EffectPage.HasMore"/>
+    public bool HasMore { get; init; }
+
+    /// <summary>The page from <see cref="WantedEffects.BacklogFrom"/>.</summary>
+    public EffectPage? Backlog { get; init; }
 }
 
 /// <summary>Commands have emitted effects.</summary>

@@ -1,6 +1,7 @@
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
+using Raft.Actors.Tables;
 using Raft.Actors.Watching;
 
 namespace Raft.Actors.StateMachines;
@@ -11,19 +12,29 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 internal sealed class GroupState
 {
+    private const int BacklogEffects = 1024;
+
     private readonly IStateMachine _machine;
     private readonly GroupId _group;
     private readonly ChangeLog _changes;
     private readonly SessionTable _sessions;
-    private readonly Outbox _outbox = new();
+    private readonly Outbox _outbox;
     private readonly StateMachineGuards _guards;
     private HashesState? _restoredHashes;
     private bool _isVoid;
+    private bool _restoresMore;
 
-    public GroupState(IStateMachine machine, GroupId group, ChangeLog changes, StateMachineGuards guards)
+    /// <param name="machine">The state machine.</param>
+    /// <param name="group">The Raft group.</param>
+    /// <param name="changes">Receives what the state machine publishes.</param>
+    /// <param name="guards">Observe the state machine.</param>
+    /// <param name="tables">The state machine's tables, to which sessions and effects are added; null if it has none.</param>
+    public GroupState(
+        IStateMachine machine, GroupId group, ChangeLog changes, StateMachineGuards guards, StateTables? tables = null)
     {
         (_machine, _group, _changes, _guards) = (machine, group, changes, guards);
-        _sessions = new SessionTable(ApplyCommand) { Skips = Skips, WasVoid = () => _isVoid };
+        _sessions = new SessionTable(ApplyCommand, tables) { Skips = Skips, WasVoid = () => _isVoid };
+        _outbox = new Outbox(tables);
     }
 
     /// <summary>Null if any command can be skipped without telling the state machine.</summary>
@@ -48,7 +59,7 @@ internal sealed class GroupState
     public TimeSpan Now => _sessions.Now;
 
     /// <summary>Whether effects wait for a log time after that of the newest entry.</summary>
-    public bool HasTimers => _outbox.LastDue > _sessions.Now;
+    public bool HasTimers => _outbox.HasDueAfter(_sessions.Now);
 
     /// <summary>Applies the next committed entry.</summary>
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
@@ -75,18 +86,52 @@ internal sealed class GroupState
         var later = _outbox.DeliveredBetween(_sessions.Now);
         Effect Stamped(Effect effect, bool isRepeated) =>
             effect with { Cluster = get.Cluster, DeliveredBefore = delivered, DeliveredBetween = later, IsRepeated = isRepeated };
-        var due = _outbox.Due(get.Time, get.Wanted.Except, get.Wanted.Max, out var nextIn);
-        return new DueEffects([.. due.Select(effect => Stamped(effect, effect.Due <= get.LedSince))], nextIn)
+        EffectPage Read(EffectPosition from, int max)
         {
+            var page = _outbox.Read(from, get.Time, get.Wanted.Except, max);
+            return page with { Effects = [.. page.Effects.Select(effect => Stamped(effect, effect.Due <= get.LedSince))] };
+        }
+
+
+        var due = Read(_outbox.Rewind(get.Wanted.From), get.Wanted.Max);
+        return new DueEffects(due.Effects, due.NextIn)
+        {
+            From = due.From,
+            HasMore = due.HasMore,
+            Backlog = get.Wanted.BacklogFrom is { } backlog ? Read(backlog, BacklogEffects) : null,
             Round = get.Wanted.Round,
             Again = [.. get.Wanted.Again.Select(id => (id, _outbox.Find(id) is { } effect ? Stamped(effect, true) : null))],
         };
     }
 
-    /// <summary>Everything except the state of the user's state machine, for a snapshot.</summary>
-    /// <param name="isRestoring">Whether it is that of a snapshot whose rest has yet to be restored.</param>
-    public SessionsState SnapshotMetadata(bool isRestoring = false) =>
-        _sessions.State() with { Effects = [.. _outbox.All], Hashes = isRestoring ? _restoredHashes : _guards.Hashes.State() };
+    /// <summary>Captures everything except the state of the user's state machine, for a snapshot.</summary>
+    public IStateCapture CaptureMetadata()
+    {
+        var head = Head(isRestoring: false);
+        return _sessions.Sessions + _sessions.Keys + _outbox.Count == 0
+            ? JoinedCapture.Of(SnapshotFormat.RecordOf(head))
+            : new JoinedCapture(
+                JoinedCapture.Of(SnapshotFormat.Opening(head)), _sessions.Capture(), _outbox.Capture(),
+                JoinedCapture.Of(SnapshotFormat.Closing(head)));
+    }
+
+    /// <summary>Prepares a commit: the sessions and effects are rows afterwards.</summary>
+    /// <param name="totals">Gets their totals.</param>
+    /// <param name="isRestoring">Whether they are those of a snapshot whose rest has yet to be restored.</param>
+    /// <returns>What is not in rows. It has more if not all of those rows are restored.</returns>
+    public SessionsState Summarize(Totals totals, bool isRestoring)
+    {
+        _sessions.Summarize(totals);
+        _outbox.Summarize(totals);
+        return Head(isRestoring) with { HasMore = _restoresMore };
+    }
+
+    /// <summary>Continues with the rows of a store.</summary>
+    public void Resume(Totals totals)
+    {
+        _sessions.Resume(totals);
+        _outbox.Resume(totals);
+    }
 
     /// <summary>Replaces everything except the state of the user's state machine by that of a snapshot.</summary>
     /// <param name="state">The next part of the snapshot.</param>
@@ -96,10 +141,14 @@ internal sealed class GroupState
         _sessions.Restore(state, isFirst);
         _outbox.Restore(state.Effects, isFirst);
         if (isFirst) _restoredHashes = state.Hashes;
+        _restoresMore = state.HasMore;
     }
 
     /// <summary>The whole snapshot that replaces the entries up to this one is restored.</summary>
     public void OnRestored(LogIndex index) => _guards.Hashes.Restore(index, _restoredHashes);
+
+    private SessionsState Head(bool isRestoring) =>
+        _sessions.Head() with { Hashes = isRestoring ? _restoredHashes : _guards.Hashes.State() };
 
     private bool Skips(LogEntry entry)
     {

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Google.Protobuf;
-using Google.Protobuf.Collections;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
@@ -11,37 +10,41 @@ namespace Raft.Actors.StateMachines;
 /// <summary>
 /// The format of a snapshot: the sessions and idempotency keys, so that a command that is sent again gets its first answer
 /// (dissertation §6.3), the effects that are not known to be delivered, and then the state machine's bytes.
+/// Earlier releases put many of them into one record. Now each has its own, which is also its row in a state store.
 /// </summary>
 internal static class SnapshotFormat
 {
-    /// <summary>Writes the next sessions; the state machine's bytes follow the last ones.</summary>
-    /// <param name="snapshot">The snapshot.</param>
-    /// <param name="sessions">The sessions that are not written yet.</param>
-    /// <param name="bytes">The number of bytes to write; the last session may exceed it.</param>
-    /// <returns>What is left to write; null if that is nothing.</returns>
-    public static SessionsState? WriteSessions(IBufferWriter<byte> snapshot, SessionsState sessions, int bytes)
+    /// <summary>Each record must have valid limits. Those of the last one count.</summary>
+    private static readonly ByteString AnyLimits = UnsafeByteOperations.UnsafeWrap(SessionLimits.Default.Encode());
+
+    /// <summary>Returns the record that comes before all rows.</summary>
+    public static IMessage Opening(SessionsState head) => RecordOf(head with { HasMore = true });
+
+    /// <summary>Returns the record after which the state machine's bytes follow.</summary>
+    public static IMessage Closing(SessionsState head) => RecordOf(head with { HasMore = false, Hashes = null });
+
+    /// <summary>Returns the record of a state without rows.</summary>
+    public static IMessage RecordOf(SessionsState head) => new Proto.Sessions
     {
-        var proto = new Proto.Sessions
-        {
-            Now = ToMilliseconds(sessions.Now),
-            Limits = UnsafeByteOperations.UnsafeWrap(sessions.Limits.Encode()),
-            Hashes = sessions.Hashes is { } hashes ? ToProto(hashes) : null,
-        };
-        var left = (long)bytes;
-        AddNext(proto.Sessions_, sessions.Sessions, ToProto, ref left);
-        AddNext(proto.Keys, sessions.Keys, ToProto, ref left);
-        AddNext(proto.Effects, sessions.Effects, ToProto, ref left);
-        var rest = sessions with
-        {
-            Sessions = [.. sessions.Sessions.Skip(proto.Sessions_.Count)],
-            Keys = [.. sessions.Keys.Skip(proto.Keys.Count)],
-            Effects = [.. sessions.Effects.Skip(proto.Effects.Count)],
-            Hashes = null,
-        };
-        proto.HasMore = rest.Sessions.Count + rest.Keys.Count + rest.Effects.Count > 0;
-        SnapshotRecords.Write(snapshot, proto);
-        return proto.HasMore ? rest : null;
-    }
+        Now = ToMilliseconds(head.Now),
+        Limits = UnsafeByteOperations.UnsafeWrap(head.Limits.Encode()),
+        Hashes = head.Hashes is { } hashes ? ToProto(hashes) : null,
+        HasMore = head.HasMore,
+    };
+
+    public static IMessage RowOf(SessionState session) =>
+        new Proto.Sessions { Limits = AnyLimits, HasMore = true, Sessions_ = { ToProto(session) } };
+
+    public static IMessage RowOf(KeyState key) => new Proto.Sessions { Limits = AnyLimits, HasMore = true, Keys = { ToProto(key) } };
+
+    public static IMessage RowOf(Effect effect) =>
+        new Proto.Sessions { Limits = AnyLimits, HasMore = true, Effects = { ToProto(effect) } };
+
+    public static SessionState SessionIn(byte[] row) => FromProto(SnapshotRecords.Read(Proto.Sessions.Parser, row).Sessions_[0]);
+
+    public static KeyState KeyIn(byte[] row) => FromProto(SnapshotRecords.Read(Proto.Sessions.Parser, row).Keys[0]);
+
+    public static Effect EffectIn(byte[] row) => FromProto(SnapshotRecords.Read(Proto.Sessions.Parser, row).Effects[0]);
 
     /// <summary>Reads the next sessions; the state machine's bytes remain after the last ones.</summary>
     /// <returns>Null if the next sessions are not complete; then all bytes remain.</returns>
@@ -58,17 +61,6 @@ internal static class SnapshotFormat
             HasMore = proto.HasMore,
             Hashes = proto.Hashes is { } hashes ? FromProto(hashes) : null,
         };
-    }
-
-    private static void AddNext<T, TProto>(
-        RepeatedField<TProto> field, IReadOnlyList<T> items, Func<T, TProto> toProto, ref long left)
-        where TProto : IMessage
-    {
-        while (left > 0 && field.Count < items.Count)
-        {
-            field.Add(toProto(items[field.Count]));
-            left -= field[^1].CalculateSize();
-        }
     }
 
     private static Proto.OpenSession ToProto(SessionState session)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Raft.Actors.Sessions;
 
 namespace Raft.Actors.StateMachines;
@@ -15,8 +16,16 @@ internal sealed class SnapshotReading(Action<SessionsState, bool> restore, IStat
     /// <summary>The number of the bytes so far that are not restored yet, because their record is not complete.</summary>
     public long Unread => _unread.All.Length;
 
-    /// <summary>Whether the state machine has begun to replace its state.</summary>
-    public bool HasBegun => _hasBegun;
+    /// <summary>Whether all sessions and effects are restored.</summary>
+    public bool HasSessions => _hasSessions;
+
+    /// <summary>Empties a state machine before the sessions are restored, because those go into its tables.</summary>
+    public void BeginAtOnce()
+    {
+        var nothing = ReadOnlySequence<byte>.Empty;
+        ((ICapturingStateMachine)machine).RestoreNext(ref nothing, isFirst: true, isLast: false);
+        _hasBegun = true;
+    }
 
     /// <summary>Reads the next part.</summary>
     /// <exception cref="FormatException">The bytes are not a snapshot, or it ends too early.</exception>

@@ -15,6 +15,14 @@ internal static class SnapshotRecords
         message.WriteTo(snapshot);
     }
 
+    public static byte[] ToArray(IMessage message)
+    {
+        var record = new byte[sizeof(int) + message.CalculateSize()];
+        BinaryPrimitives.WriteInt32LittleEndian(record, record.Length - sizeof(int));
+        message.WriteTo(record.AsSpan(sizeof(int)));
+        return record;
+    }
+
     /// <summary>Reads bytes that are exactly one message, as a row of a table is.</summary>
     public static T Read<T>(MessageParser<T> parser, byte[] row)
         where T : IMessage<T> => parser.ParseFrom(row.AsSpan(sizeof(int)));

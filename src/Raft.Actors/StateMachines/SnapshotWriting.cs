@@ -1,7 +1,5 @@
 using System.Buffers;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
-
 namespace Raft.Actors.StateMachines;
 
 /// <summary>A snapshot that is written in parts, while the state machine continues.</summary>
@@ -11,9 +9,9 @@ namespace Raft.Actors.StateMachines;
 /// <param name="state">The state at that moment.</param>
 /// <param name="partBytes">Size of a part in bytes.</param>
 internal sealed class SnapshotWriting(
-    long capture, LogIndex index, SessionsState sessions, IStateCapture state, int partBytes)
+    long capture, LogIndex index, IStateCapture sessions, IStateCapture state, int partBytes)
 {
-    private SessionsState? _sessions = sessions;
+    private readonly JoinedCapture _all = new(sessions, state);
 
     public long Capture { get; } = capture;
 
@@ -25,12 +23,11 @@ internal sealed class SnapshotWriting(
     {
         var part = new ArrayBufferWriter<byte>();
         var isFirst = Length == 0;
-        if (_sessions is not null) _sessions = SnapshotFormat.WriteSessions(part, _sessions, partBytes);
-        var hasMore = _sessions is not null || state.WriteNext(part, partBytes);
+        var hasMore = _all.WriteNext(part, partBytes);
         Length += part.WrittenCount;
         return new SnapshotPart(Capture, index, part.WrittenMemory, isFirst, IsLast: !hasMore);
     }
 
     /// <summary>The state is written or not wanted any more.</summary>
-    public void End() => state.Dispose();
+    public void End() => _all.Dispose();
 }

@@ -113,6 +113,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         Skipping = new(CanSkip: () => !_store.LogsDecisions, Skip),
         Waiting = new(TryBeginQuery, Attach, Detach),
         CaptureCanonical = CaptureCanonical,
+        HasNewLayout = () => _store.Inboxes.Counts.Any(),
         ComparesAt = () => ComparesAt,
         ReadLimits = _ => ReadLimits(),
     };

@@ -34,11 +34,12 @@ internal static class InboxReports
     private static IEnumerable<FailedInGroup> Find(Inboxes inboxes, ListInboxes list) =>
         from key in inboxes.KeysFrom(string.CompareOrdinal(list.AfterKey, list.Prefix) > 0 ? list.AfterKey : list.Prefix)
             .TakeWhile(key => list.IsExact ? key == list.Prefix : key.StartsWith(list.Prefix, StringComparison.Ordinal))
-        from lane in inboxes.Of(key).Lanes
-        let first = lane.Value[0]
+        let inbox = inboxes.Of(key)
+        from lane in inbox.Lanes
+        where key != list.AfterKey || string.CompareOrdinal(lane, list.AfterLane) > 0
+        let first = inbox.FirstOf(lane)!
         where first.Status != InboxStatus.Queued && (!list.HasStatus || first.Status == list.Status)
-        where key != list.AfterKey || string.CompareOrdinal(lane.Key, list.AfterLane) > 0
-        select new FailedInGroup { Key = key, Message = WithContentOnly(first), Behind = lane.Value.Count - 1 };
+        select new FailedInGroup { Key = key, Message = WithContentOnly(first), Behind = inbox.CountIn(lane) - 1 };
 
     private static InboxMessage WithContentOnly(InboxMessage message)
     {

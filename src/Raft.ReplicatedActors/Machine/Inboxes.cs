@@ -13,14 +13,7 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="due">Learns when an inbox next has work.</param>
 internal sealed class Inboxes(StateTables tables, DueActors due)
 {
-    private static readonly RowFormat<Inbox> Format = new(
-        static (row, key, inbox) =>
-            SnapshotRecords.Write(row, new StoredActor { Key = key, Inbox = new StoredInbox { Messages = { inbox.All } } }),
-        static row => SnapshotRecords.Read(StoredActor.Parser, row).Inbox.Messages
-            .Aggregate(Inbox.Empty, (inbox, message) => inbox.Append(message)),
-        static inbox => inbox.Bytes);
-
-    private readonly StoredMap<Inbox> _inboxes = tables.Add(ActorTables.Inboxes, Format);
+    private readonly InboxRows _rows = new(tables);
     private readonly SortedDictionary<string, InboxCounts> _counts = new(StringComparer.Ordinal);
 
     /// <summary>The size of all messages.</summary>
@@ -34,10 +27,10 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     /// <summary>Learns of each change of the counts.</summary>
     public Action OnCounted { get; set; } = () => { };
 
-    public Inbox Of(string key) => (_counts.Count > 0 ? _inboxes.Find(key) : null) ?? Inbox.Empty;
+    public Inbox Of(string key) => new(_rows, key, _counts.Count > 0 ? _rows.SizeOf(key) : default);
 
     /// <summary>The keys of the actors that have messages, from one on, in order.</summary>
-    public IEnumerable<string> KeysFrom(string first) => _inboxes.KeysIn(new KeyRange(first));
+    public IEnumerable<string> KeysFrom(string first) => _rows.ActorsFrom(first);
 
     /// <summary>Whether a message is still the first of its lane. An operator may have discarded it.</summary>
     public bool IsFirst(string key, InboxMessage message) => Of(key).FirstOf(message.Lane)?.Id == message.Id;
@@ -61,7 +54,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     /// <summary>The reminders of an actor end with it.</summary>
     public void OnDeleted(string key)
     {
-        foreach (var lane in Of(key).Lanes.Keys.Where(lane => Lanes.ReminderOf(lane) is not null))
+        foreach (var lane in Of(key).Lanes.Where(lane => Lanes.ReminderOf(lane) is not null).ToArray())
             ReplaceFirst(key, lane, message: null);
     }
 
@@ -71,7 +64,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         if (!HasWaiting) return;
         foreach (var key in KeysFrom("").ToArray())
         {
-            foreach (var first in Of(key).Firsts.Where(first => first.Status == InboxStatus.Waiting))
+            foreach (var first in Of(key).Firsts.Where(first => first.Status == InboxStatus.Waiting).ToArray())
                 ReplaceFirst(key, first.Lane, new InboxMessage(first) { Due = 0, Waits = 0 });
         }
     }
@@ -93,9 +86,9 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     public StoredInbox? Take(string key)
     {
         if (Of(key) is not { Count: > 0 } inbox) return null;
-        foreach (var message in inbox.All) Count(key, message, -1);
-        Set(key, inbox, Inbox.Empty);
-        return new StoredInbox { Messages = { inbox.All } };
+        var taken = new StoredInbox { Messages = { inbox.All } };
+        foreach (var message in taken.Messages) ReplaceFirst(key, message.Lane, message: null);
+        return taken;
     }
 
     public void Restore(string key, StoredInbox stored)
@@ -116,6 +109,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     public void Resume(Totals totals)
     {
         _counts.Clear();
+        _rows.SplitWholeInboxes();
         Bytes = totals["inbox bytes"];
         foreach (var (kind, queued) in totals.Under("queued of "))
         {
@@ -132,34 +126,35 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         OnCounted();
     }
 
-    public IStateCapture Capture() => _inboxes.Capture();
+    public IStateCapture Capture() => _rows.Capture();
 
     private void Append(string key, InboxMessage message)
     {
-        var former = Of(key);
+        var wasDue = FirstDueOf(key);
+        _rows.Append(key, message);
         Count(key, message, 1);
-        Set(key, former, former.Append(message));
+        OnChanged(key, wasDue);
     }
 
     private void ReplaceFirst(string key, string lane, InboxMessage? message)
     {
-        var former = Of(key);
-        Count(key, former.FirstOf(lane)!, -1);
+        var wasDue = FirstDueOf(key);
+        Count(key, _rows.ReplaceFirst(key, lane, message), -1);
         if (message is not null) Count(key, message, 1);
-        Set(key, former, former.ReplaceFirst(lane, message));
+        OnChanged(key, wasDue);
     }
 
-    private void Set(string key, Inbox former, Inbox inbox)
+    private long? FirstDueOf(string key) => Of(key).Due.Select(lane => (long?)lane.Due).FirstOrDefault();
+
+    private void OnChanged(string key, long? wasDue)
     {
-        Bytes += inbox.Bytes - former.Bytes;
-        due.ReplaceInbox(key, former.Due.IsEmpty ? null : former.Due.Min.Due, inbox.Due.IsEmpty ? null : inbox.Due.Min.Due);
-        if (inbox.Count == 0) _inboxes.Remove(key);
-        else _inboxes.Set(key, inbox);
+        due.ReplaceInbox(key, wasDue, FirstDueOf(key));
         OnCounted();
     }
 
     private void Count(string key, InboxMessage message, int change)
     {
+        Bytes += change * Inbox.BytesOf(message);
         var kind = ActorKey.Parse(key).Kind;
         if (!_counts.TryGetValue(kind, out var counts)) _counts[kind] = counts = new InboxCounts { Kind = kind };
         _ = message.Status switch

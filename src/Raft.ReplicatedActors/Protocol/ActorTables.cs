@@ -5,8 +5,14 @@ internal static class ActorTables
 {
     public const int Actors = 1;
     public const int Events = 2;
-    public const int Inboxes = 3;
+
+    /// <summary>A row for each inbox, as c844d11e wrote them. A start moves their messages to <see cref="Messages"/>.</summary>
+    public const int WholeInboxes = 3;
+    public const int Messages = 4;
     public const int Due = 64;
     public const int EventLogs = 65;
     public const int OldestEvents = 66;
+    public const int Inboxes = 67;
+    public const int Lanes = 68;
+    public const int DueLanes = 69;
 }

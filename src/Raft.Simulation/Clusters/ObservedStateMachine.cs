@@ -66,6 +66,8 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
+        var nothing = ReadOnlySequence<byte>.Empty;
+        if (isFirst) (_machine as ICapturingStateMachine)?.RestoreNext(ref nothing, isFirst: true, isLast: false);
         if (isFirst) _isRestoring = false;
         if (!_isRestoring)
         {
@@ -74,7 +76,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
             snapshot = snapshot.Slice(sizeof(long));
         }
 
-        if (_machine is ICapturingStateMachine stepwise) stepwise.RestoreNext(ref snapshot, isFirst: !_isRestoring, isLast);
+        if (_machine is ICapturingStateMachine stepwise) stepwise.RestoreNext(ref snapshot, isFirst: false, isLast);
         else if (isLast) _machine.Restore(snapshot);
         _isRestoring = true;
         if (node is null || !isLast) return;

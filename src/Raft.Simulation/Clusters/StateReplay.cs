@@ -70,8 +70,10 @@ internal sealed class StateReplay(Workload workload)
     /// <summary>The same holds for a state store, and for its indexes, its totals and its sum of hashes.</summary>
     public Violation? Compare(NodeView node, IStoreReader store, StoreCommit record)
     {
-        var rows = store.Scan(new StoreScan(CommitRows.Snapshot.From, [byte.MaxValue]) { MaxBytes = int.MaxValue }).Rows;
-        var snapshot = new ReadOnlySequence<byte>([.. rows.Where(row => !IsOfIndex(row.Key)).SelectMany(row => row.Value)]);
+        IReadOnlyList<StoreRow> Read(StoreScan range) => store.Scan(range with { MaxBytes = int.MaxValue }).Rows;
+        var rows = Read(new StoreScan([StateTables.FirstIndex], [OwnTables.Sessions]));
+        var snapshot = new ReadOnlySequence<byte>([.. CommitRows.Snapshot.SelectMany(Read).SelectMany(row => row.Value)]);
+        var length = snapshot.Length;
         while (SnapshotFormat.ReadSessions(ref snapshot)!.HasMore)
         {
         }
@@ -88,9 +90,9 @@ internal sealed class StateReplay(Workload workload)
         expected.Summarize(new Actors.Tables.Totals(totals));
         foreach (var row in all) sums.Apply(row, before: null);
         var differs = !all.Where(row => IsOfIndex(row.Key)).Select(row => TextOf(row.Key, row.Value!))
-                .SequenceEqual(rows.Where(row => IsOfIndex(row.Key)).Select(row => TextOf(row.Key, row.Value))) ? "indexes"
+                .SequenceEqual(rows.Select(row => TextOf(row.Key, row.Value))) ? "indexes"
             : !totals.ToHashSet().SetEquals(record.Totals) ? "totals"
-            : (sums.Bytes, sums.Hash) != (record.RowBytes, record.RowHash) ? "sums"
+            : (sums.Bytes, sums.Hash, length) != (record.RowBytes, record.RowHash, record.SnapshotBytes()) ? "sums"
             : _commands.Exists(one => one.Context.Index > lastCommand && one.Context.Index.Value <= record.Index) ? "entries"
             : null;
         return differs is null ? null : new Violation(

@@ -103,7 +103,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         try
         {
             var record = Open(_named, snapshot);
-            SnapshotBytes = record.RestoredBytes > 0 ? 0 : record.StartBytes + record.RowBytes;
+            SnapshotBytes = record.RestoredBytes > 0 ? 0 : record.SnapshotBytes();
             return new OpenStore(_current!, record);
         }
         catch (DamagedStoreException e)
@@ -151,7 +151,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     public void OnCommitted(StoreCommitted committed)
     {
         (_current, SnapshotBytes, CommitBytes) =
-            (committed.Store, committed.Record.StartBytes + committed.Record.RowBytes, committed.Bytes);
+            (committed.Store, committed.Record.SnapshotBytes(), committed.Bytes);
         _used.Add(_current.Id);
     }
 

@@ -32,13 +32,13 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private readonly List<Guid> _delivered = [];
     private readonly HashSet<string> _holders = [];
     private IReadOnlyList<Guid> _removing = [];
+    private EffectWindow _window;
 
     /// <summary>The effects that are in progress, have failed, wait in their lane, or are about to be removed.</summary>
     private ImmutableHashSet<Guid> _taken = [];
     private bool _leads;
     private TimeSpan _leadsSince;
     private bool _isAsking;
-    private int _asked;
     private int _round;
     private bool _mustAskAgain;
 
@@ -49,6 +49,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         (_settings, _deliver, _calls, _laneOf) = (settings, effects.Deliver, effects.Calls, effects.LaneOf);
         _lanes = new EffectLanes(maxWindow: Math.Max(1, settings.MaxEffectsInProgress / 2));
         _retries = new EffectRetries(settings.EffectRetryInterval, settings.EffectBackoffMax, settings.EffectTimeout);
+        _window = NewWindow();
         Receive<NodeHasRole>(OnRoleChanged);
         Receive<DueEffects>(OnDue);
         Receive<EffectsEmitted>(_ => Ask());
@@ -87,6 +88,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     protected override void PostStop() => StopLeading();
 
+    private EffectWindow NewWindow() => new(_lanes, _retries, _settings.MaxEffectsInProgress, _settings.EffectBackoffMax);
+
     private void OnRoleChanged(NodeHasRole changed)
     {
         StopLeading();
@@ -108,6 +111,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         _delivered.Clear();
         _retries.Clear();
         _lanes.Clear();
+        _window = NewWindow();
         _holders.Clear();
         _calls?.Open();
         Timers.CancelAll();
@@ -120,9 +124,15 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         // The answer to the former question may lack what this one is about.
         _mustAskAgain = _isAsking;
         if (_isAsking) return;
-        (_isAsking, _asked) = (true, Room);
+        _isAsking = true;
+        _window.BeforeRead(Now);
         var again = _retries.NextAt <= Now ? _retries.Due(Now, RoomForRetries) : [];
-        Context.Parent.Tell(new TakeEffects(new WantedEffects(_taken, Room, again) { Round = _round }));
+        Context.Parent.Tell(new TakeEffects(new WantedEffects(_taken, Room, again)
+        {
+            Round = _round,
+            From = _window.Next,
+            BacklogFrom = _window.BacklogFrom,
+        }));
     }
 
     /// <summary>Untried effects go first, except for one place: or a busy group would never try the others again.</summary>
@@ -131,7 +141,9 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         // An answer from an earlier term lacks what was taken then, so its effects would overtake those.
         if (due.Round is { } round && round != _round) return;
         _isAsking = false;
+        _window.OnRead(due.From, due.HasMore);
         if (!_leads || IsHeld) return;
+        if (due.Backlog is { } backlog) _taken = _taken.Union(_window.Refill(backlog, _laneOf!).Select(effect => effect.Id));
         var again = new List<Effect>();
         foreach (var (id, effect) in due.Again.Where(one => _retries.Contains(one.Id) && !_inProgress.ContainsKey(one.Id)))
         {
@@ -146,22 +158,23 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         AwaitRetry();
 
         // Effects that wait in their lanes have left their places to those that the answer had no room for.
-        if (_mustAskAgain || (_laneOf is not null && due.Effects.Count >= _asked)) Ask();
+        if (_mustAskAgain || due.HasMore || _window.IsBehind(Now)) Ask();
     }
 
     /// <summary>Returns the effects that can be delivered now: of these, and of those that have waited in their lanes.</summary>
     private IEnumerable<Effect> InLanes(IEnumerable<Effect> untried)
     {
-        foreach (var effect in untried)
+        foreach (var read in untried)
         {
-            if (_laneOf?.Invoke(effect) is not { } lane)
+            var lane = _laneOf?.Invoke(read);
+            if (_window.Take(read, lane) is not { } effect) continue;
+            if (lane is null)
             {
                 yield return effect;
                 continue;
             }
 
             _taken = _taken.Add(effect.Id);
-            _lanes.Add(effect, lane);
             if (_lanes.Next() is { } next) yield return next;
         }
 
@@ -210,6 +223,13 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void OnFailed(Effect effect, string reason, Exception? cause, bool isTimeout = false)
     {
         if (_lanes.TakeBack(effect.Id)) return;
+        if (_window.TrySetAside(effect, Now) is { } aside)
+        {
+            _taken = _taken.Except(aside);
+            return;
+        }
+
+
         var failed = _retries.OnFailed(effect, reason, isTimeout, Now);
         if (int.IsPow2(failed.Attempts))
             _log.Warning(
@@ -329,7 +349,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     {
         if (_inProgress.Remove(effect, out var attempt)) Cancel(attempt);
         _retries.Remove(effect);
-        _lanes.Remove(effect);
+        LeaveLane(effect);
         _delivered.Add(effect);
         RemoveDelivered();
     }
@@ -359,10 +379,17 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         if (!Timers.IsTimerActive(Alarm.Removal)) Set(Alarm.Removal, _settings.EffectRetryInterval);
     }
 
+    private void LeaveLane(Guid effect)
+    {
+        if (_lanes.NameOf(effect) is not { } lane) return;
+        _lanes.Remove(effect);
+        _window.OnRemoved(lane);
+    }
+
     private void Forget(Guid withdrawn)
     {
         _retries.Remove(withdrawn);
-        _lanes.Remove(withdrawn);
+        LeaveLane(withdrawn);
         _taken = _taken.Remove(withdrawn);
     }
 

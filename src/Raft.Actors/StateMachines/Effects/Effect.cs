@@ -29,6 +29,11 @@ public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
     /// <inheritdoc cref="Outbox.DeliveredBetween"/>
     internal (TimeSpan After, TimeSpan Before) DeliveredBetween { get; init; }
 
+    /// <inheritdoc cref="EffectPosition.Number"/>
+    internal long Number { get; init; }
+
+    internal EffectPosition Position => new(Due, Number);
+
     /// <summary>Whether a delivery may have begun before: this leader has tried, or it was due under an earlier one.</summary>
     internal bool IsRepeated { get; init; }
 

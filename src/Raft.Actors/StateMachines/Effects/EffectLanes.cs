@@ -28,11 +28,23 @@ internal sealed class EffectLanes(int maxWindow)
         Failed,
     }
 
+    /// <summary>The number of effects in all lanes.</summary>
+    public int Count => _entries.Count;
+
+    /// <summary>The size of their payloads.</summary>
+    public long Bytes { get; private set; }
+
+    public int CountOf(string lane) => _lanes.GetValueOrDefault(lane)?.Entries.Count ?? 0;
+
+    /// <summary>Returns the lane of an effect; null if it is in none.</summary>
+    public string? NameOf(Guid id) => _entries.GetValueOrDefault(id)?.Value.Lane.Name;
+
     /// <summary>Adds an effect that is newer than all others of its lane. <see cref="Next"/> returns it in its turn.</summary>
     public void Add(Effect effect, EffectLane of)
     {
         if (!_lanes.TryGetValue(of.Name, out var lane)) _lanes[of.Name] = lane = new Lane(of.Name) { Window = maxWindow };
         _entries[effect.Id] = lane.Entries.AddLast(new Entry(lane, effect, of.IsBarrier));
+        Bytes += effect.Payload.Length;
         MarkReady(lane);
     }
 
@@ -69,14 +81,25 @@ internal sealed class EffectLanes(int maxWindow)
     {
         if (!_entries.Remove(id, out var node)) return;
         var lane = node.Value.Lane;
+        Bytes -= node.Value.Effect.Payload.Length;
         lane.Entries.Remove(node);
         lane.Window = Math.Min(lane.Window + 1, maxWindow);
         if (lane.Entries.Count == 0) _lanes.Remove(lane.Name);
         else MarkReady(lane);
     }
 
+    /// <summary>Removes all effects of a lane and returns them; null if one is under way.</summary>
+    public Effect[]? TryDrop(string lane)
+    {
+        if (_lanes[lane].Entries.Any(entry => entry.Stage == Stage.UnderWay)) return null;
+        Effect[] dropped = [.. _lanes[lane].Entries.Select(entry => entry.Effect)];
+        foreach (var effect in dropped) Remove(effect.Id);
+        return dropped;
+    }
+
     public void Clear()
     {
+        Bytes = 0;
         _lanes.Clear();
         _entries.Clear();
         _ready.Clear();

@@ -19,6 +19,11 @@ internal sealed class EffectRetries(TimeSpan firstPause, TimeSpan maxPause, Time
     /// <summary>When the next pause ends; null if no effect waits.</summary>
     public TimeSpan? NextAt => _waiting.Count > 0 ? _waiting.Min.At : null;
 
+    public int Count => _failed.Count;
+
+    /// <summary>The size of their payloads.</summary>
+    public long Bytes { get; private set; }
+
     public bool Contains(Guid id) => _failed.ContainsKey(id);
 
     /// <summary>Returns the effects whose pause has ended, first the one that has waited longest.</summary>
@@ -44,17 +49,21 @@ internal sealed class EffectRetries(TimeSpan firstPause, TimeSpan maxPause, Time
         var at = now + (before is null || _failed.Count == 1 ? pause : Spread(pause, effect.Id));
         _failed[effect.Id] = new Retry(failure, (before?.Timeouts ?? 0) + (isTimeout ? 1 : 0), pause, at);
         _waiting.Add((at, effect.Id));
+        if (before is null) Bytes += effect.Payload.Length;
         return failure;
     }
 
     /// <summary>Forgets an effect that was delivered, withdrawn or dropped.</summary>
     public void Remove(Guid id)
     {
-        if (_failed.Remove(id, out var retry)) _waiting.Remove((retry.At, id));
+        if (!_failed.Remove(id, out var retry)) return;
+        _waiting.Remove((retry.At, id));
+        Bytes -= retry.Failure.Effect.Payload.Length;
     }
 
     public void Clear()
     {
+        Bytes = 0;
         _failed.Clear();
         _waiting.Clear();
     }

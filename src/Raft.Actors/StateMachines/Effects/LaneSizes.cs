@@ -11,11 +11,13 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
 
     public const int MaxBytes = 64 << 20;
 
+    /// <summary>Of more lanes than this the smaller half is forgotten. Those are far from the limits, and count anew.</summary>
+    private const int MaxLanes = 8192;
+
     private readonly LargestUse<string> _longest = new(LimitNames.LaneMessages, MaxCount);
     private readonly LargestUse<string> _largest = new(LimitNames.LaneBytes, MaxBytes);
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (int Count, long Bytes)> _sizes = new(StringComparer.Ordinal);
-    private readonly Dictionary<Guid, string> _lanes = [];
     private long _bytes;
 
     /// <summary>The size of all effects, with a lane or without.</summary>
@@ -35,12 +37,12 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
 
     public void Add(Effect effect)
     {
-        if (laneOf(effect) is { } lane) Change(_lanes[effect.Id] = lane.Name, 1, effect.Payload.Length);
+        if (laneOf(effect) is { } lane) Change(lane.Name, 1, effect.Payload.Length);
     }
 
     public void Remove(Effect effect)
     {
-        if (_lanes.Remove(effect.Id, out var lane)) Change(lane, -1, -effect.Payload.Length);
+        if (laneOf(effect) is { } lane) Change(lane.Name, -1, -effect.Payload.Length);
     }
 
     private void Change(string lane, int count, int bytes)
@@ -48,10 +50,19 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
         lock (_lock)
         {
             var size = _sizes.GetValueOrDefault(lane);
-            _longest.OnChanged(lane, size.Count, size.Count + count);
-            _largest.OnChanged(lane, size.Bytes, size.Bytes + bytes);
-            if (size.Count + count == 0) _sizes.Remove(lane);
-            else _sizes[lane] = (size.Count + count, size.Bytes + bytes);
+            Set(lane, size.Count + count <= 0 ? default : (size.Count + count, Math.Max(0, size.Bytes + bytes)));
+            if (_sizes.Count <= MaxLanes) return;
+            var smallest = _sizes.OrderBy(one => ((double)one.Value.Count / MaxCount) + ((double)one.Value.Bytes / MaxBytes));
+            foreach (var (small, _) in smallest.Take(MaxLanes / 2).ToArray()) Set(small, default);
         }
+    }
+
+    private void Set(string lane, (int Count, long Bytes) size)
+    {
+        var former = _sizes.GetValueOrDefault(lane);
+        _longest.OnChanged(lane, former.Count, size.Count);
+        _largest.OnChanged(lane, former.Bytes, size.Bytes);
+        if (size.Count == 0) _sizes.Remove(lane);
+        else _sizes[lane] = size;
     }
 }

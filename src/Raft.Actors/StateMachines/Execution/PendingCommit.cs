@@ -14,17 +14,15 @@ namespace Raft.Actors.Execution;
 /// </summary>
 internal sealed class PendingCommit
 {
-    private const int SessionBytes = 256 * 1024;
-
     private readonly SessionsState _sessions;
     private readonly IStateCapture _head;
     private readonly FrozenTables _rows;
 
     /// <param name="machine">The state machine.</param>
-    /// <param name="sessions">The rest of the group's state.</param>
+    /// <param name="sessions">Prepares the rest of the group's state, and returns what is not in rows.</param>
     /// <param name="last">The last applied entry, or that of the snapshot that is being restored.</param>
     /// <param name="restoredBytes">How much of that snapshot the state has; 0 if it is whole.</param>
-    public PendingCommit(StoredState machine, SessionsState sessions, LogPoint last, long restoredBytes)
+    public PendingCommit(StoredState machine, Func<Totals, SessionsState> sessions, LogPoint last, long restoredBytes)
     {
         Record = new StoreCommit
         {
@@ -34,7 +32,10 @@ internal sealed class PendingCommit
             RestoredBytes = restoredBytes,
         };
         machine.Summarize(new Totals(Record.Totals));
-        (_sessions, _head) = (sessions, machine.CaptureHead());
+        _sessions = sessions(new Totals(Record.OwnTotals));
+        _head = _sessions.HasMore
+            ? new JoinedCapture()
+            : new JoinedCapture(JoinedCapture.Of(SnapshotFormat.Closing(_sessions)), machine.CaptureHead());
         (Bytes, _rows) = (machine.Tables.BufferedBytes, machine.Tables.Freeze());
     }
 
@@ -49,11 +50,11 @@ internal sealed class PendingCommit
     /// <param name="reclaimed">How many deleted bytes were freed since the previous commit.</param>
     public void WriteTo(IOrderedStore store, long reclaimed)
     {
-        var start = new ArrayBufferWriter<byte>();
-        for (var left = _sessions; left is not null;) left = SnapshotFormat.WriteSessions(start, left, SessionBytes);
-        JoinedCapture.Drain(_head, start);
+        var head = new ArrayBufferWriter<byte>();
+        JoinedCapture.Drain(_head, head);
+        var start = new SnapshotStart(SnapshotRecords.ToArray(SnapshotFormat.Opening(_sessions)), head.WrittenMemory);
         using var before = store.OpenView();
-        store.Commit(CommitRows.Of(Record, start.WrittenMemory, _rows.Changes, before, reclaimed));
+        store.Commit(CommitRows.Of(Record, start, _rows.Changes, before, reclaimed));
     }
 
     /// <inheritdoc cref="FrozenTables.Release"/>

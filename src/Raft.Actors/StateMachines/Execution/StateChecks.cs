@@ -18,6 +18,9 @@ internal sealed class StateChecks(
     private readonly TimeSpan _interval = machine.CaptureCanonical is null ? TimeSpan.Zero : guards.StateCheckInterval;
     private IStateCheck? _current;
 
+    /// <summary>Hashes of different kinds are not compared. So one that c844d11e would not reach is given as the other kind.</summary>
+    private bool _isOfOtherKind;
+
     /// <summary>The size decides how the state is hashed, and not where it is, so that all replicas choose alike.</summary>
     private bool IsLarge => machine.Stored is not null && machine.Sized?.StateBytes >= guards.LargeStateBytes;
 
@@ -43,6 +46,7 @@ internal sealed class StateChecks(
             var isOfRows = IsLarge && !IsWanted(lastApplied);
             if (isOfRows) state.Dispose();
             _current = isOfRows ? new RowCheck(lastApplied, machine.Stored!) : new StateCheck(lastApplied, state, partBytes);
+            _isOfOtherKind = machine.HasNewLayout?.Invoke() == true;
             actor.Tell(_current);
         });
     }
@@ -56,7 +60,7 @@ internal sealed class StateChecks(
             return;
         }
 
-        guards.Hashes.OnStateHashed(check.Index, hash, check.IsOfRows);
+        guards.Hashes.OnStateHashed(check.Index, hash, check.IsOfRows != _isOfOtherKind);
         End();
     });
 

@@ -33,7 +33,8 @@ internal sealed class StateMachineActor(
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly GroupState _state = new(machine, group, changes, guards) { Skipping = capabilities.Skipping };
+    private readonly GroupState _state =
+        new(machine, group, changes, guards, capabilities.Stored?.Tables) { Skipping = capabilities.Skipping };
     private readonly StateChecks _checks = new(capabilities, guards, partBytes, Context.Self, Context.GetLogger());
     private readonly IScheduler _clock = Context.System.Scheduler;
     private LogIndex _lastApplied = LogIndex.Zero;
@@ -85,7 +86,7 @@ internal sealed class StateMachineActor(
         decider?.OnStarted(Context, _state);
         _committer = stores is null ? null : new StoreCommitter(capabilities.Stored!, stores, Context)
         {
-            Sessions = () => _state.SnapshotMetadata(isRestoring: _restoring is not null),
+            Sessions = totals => _state.Summarize(totals, isRestoring: _restoring is not null),
             Ended = OnCommitEnded,
         };
         telemetry.Limits.Add(this, () => [_state.Sessions.ReadLimit(idle: _clock.MonotonicClock - _appliedAt)]);
@@ -213,7 +214,7 @@ internal sealed class StateMachineActor(
         {
             _writingSince = telemetry.SnapshotBegins();
             var state = WholeState.CaptureOf(machine);
-            _writing = new SnapshotWriting(++_captures, _lastApplied, _state.SnapshotMetadata(), state, partBytes);
+            _writing = new SnapshotWriting(++_captures, _lastApplied, _state.CaptureMetadata(), state, partBytes);
             WritePart(_writing);
         });
     }
@@ -274,7 +275,7 @@ internal sealed class StateMachineActor(
             EndSnapshot();
             _readingSince = telemetry.SnapshotBegins();
             _isSnapshotAwaited |= _committer?.OnRestoreBegins(part.Target) == true;
-            (_restoring, _isFull) = (new StateRestoring(_state, machine, _committer), false);
+            (_restoring, _isFull) = (NewRestoring(), false);
         }
 
         _restoring!.Read(part);
@@ -285,9 +286,11 @@ internal sealed class StateMachineActor(
     private void OnOpenStore(OpenStore opened)
     {
         _readingSince = telemetry.SnapshotBegins();
-        _restoring = new StateRestoring(_state, machine, _committer);
+        _restoring = NewRestoring();
         if (_restoring.Read(opened)) OnRestored(new LogIndex(opened.Record.Index));
     }
+
+    private StateRestoring NewRestoring() => new(_state, machine, capabilities.Stored?.Tables, _committer);
 
     private void ConfirmParts()
     {

@@ -8,6 +8,8 @@ namespace Raft.Actors.Execution;
 /// </summary>
 internal sealed class StateRestoring
 {
+    private readonly GroupState _state;
+    private readonly StateTables? _tables;
     private readonly SnapshotReading _reading;
     private readonly StoreCommitter? _committer;
     private long _bytes;
@@ -15,15 +17,20 @@ internal sealed class StateRestoring
 
     /// <param name="state">The group's state.</param>
     /// <param name="machine">The state machine.</param>
+    /// <param name="tables">Its tables; null if it has none.</param>
     /// <param name="committer">Null if the state can't have a store.</param>
-    public StateRestoring(GroupState state, IStateMachine machine, StoreCommitter? committer)
+    public StateRestoring(GroupState state, IStateMachine machine, StateTables? tables, StoreCommitter? committer)
     {
-        _committer = committer;
+        (_state, _tables, _committer) = (state, tables, committer);
         _reading = new SnapshotReading(state.RestoreSnapshotMetadata, machine);
+        if (tables is not null) _reading.BeginAtOnce();
     }
 
     /// <summary>The snapshot of which a part was read last.</summary>
     public RestoreTarget Target { get; private set; }
+
+    /// <summary>Whether a start could go on from here. It can't within the state machine's head, which only rows end.</summary>
+    private bool IsCommittable => !_reading.HasSessions || _tables?.HasStateRows == true;
 
     /// <returns>Whether the state is whole.</returns>
     public bool Read(OpenStore opened)
@@ -38,6 +45,7 @@ internal sealed class StateRestoring
         }
 
         _committer!.Resume(opened);
+        if (opened.Record.Format > 1) _state.Resume(new Totals(opened.Record.OwnTotals));
         _bytes = opened.Record.RestoredBytes;
         if (_bytes == 0) _reading.Read(ReadOnlyMemory<byte>.Empty, isLast: true);
         return _bytes == 0;
@@ -49,13 +57,13 @@ internal sealed class StateRestoring
         _reading.Read(part.Bytes, part.IsLast);
         if (part.IsLast) return;
         (_bytes, _unconfirmed) = (_bytes + part.Bytes.Length, _unconfirmed + 1);
-        if (_reading.HasBegun) _committer?.OnPartRestored(_bytes - _reading.Unread, part.Target);
+        _committer?.OnPartRestored(IsCommittable ? _bytes - _reading.Unread : 0, part.Target);
     }
 
     /// <summary>Returns how many parts to confirm. The node sends more only then, so none is while the store is behind.</summary>
     public int TakeConfirmations()
     {
-        if (_reading.HasBegun && _committer is { IsFull: true }) return 0;
+        if (IsCommittable && _committer is { IsFull: true }) return 0;
         (var parts, _unconfirmed) = (_unconfirmed, 0);
         return parts;
     }

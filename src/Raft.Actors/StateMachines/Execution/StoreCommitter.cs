@@ -69,8 +69,8 @@ internal sealed class StoreCommitter
         machine.Tables.Cleared = Close;
     }
 
-    /// <summary>Returns the sessions, effects and hashes after the last entry.</summary>
-    public required Func<SessionsState> Sessions { private get; init; }
+    /// <summary>Prepares the sessions and effects for a commit, and returns the log time and the hashes.</summary>
+    public required Func<Totals, SessionsState> Sessions { private get; init; }
 
     /// <summary>Learns that a commit has ended, so that the state machine may have room again.</summary>
     public required Action Ended { private get; init; }
@@ -80,7 +80,7 @@ internal sealed class StoreCommitter
 
     private long Buffered => _machine.Tables.BufferedBytes;
 
-    /// <summary>Each commit writes all sessions and effects, so it waits for at least as many bytes of rows.</summary>
+    /// <summary>Each commit writes the whole head, so it waits for at least as many bytes of rows.</summary>
     private long Limit => Math.Max(_setup.Folder.BufferBytes, _startBytes);
 
     private bool IsLarge =>
@@ -134,7 +134,7 @@ internal sealed class StoreCommitter
         return isAwaited;
     }
 
-    /// <summary>The tables have the rows in the first bytes of the snapshot, and no others.</summary>
+    /// <summary>The tables have the rows in the first bytes of the snapshot, and no others; 0 if they can't be committed.</summary>
     public void OnPartRestored(long bytes, RestoreTarget target)
     {
         _restoring = (bytes, target.Length - bytes);
@@ -189,7 +189,7 @@ internal sealed class StoreCommitter
     /// </summary>
     private void Begin()
     {
-        var commit = _commit = new PendingCommit(_machine, Sessions(), _last, _restoring?.Done ?? 0);
+        var commit = _commit = new PendingCommit(_machine, Sessions, _last, _restoring?.Done ?? 0);
         _tailPause?.Cancel();
         _tailPause = _turns.Schedule(TailPause, EndPause);
         _removalsTimer?.Cancel();

@@ -1,5 +1,6 @@
 using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Stores;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.Execution;
 
@@ -24,7 +25,7 @@ internal sealed class StoreRoom(IStoreFolder folder, IOrderedStore store)
     public long SpareBytes { get; private set; } = Plenty;
 
     /// <summary>The size of the rows of the last commit.</summary>
-    public long LiveBytes => Record.RowBytes + Record.StartBytes;
+    public long LiveBytes => Record.SnapshotBytes();
 
     /// <summary>Whether the disk has room to rewrite the store now.</summary>
     public bool FitsMerge => folder.Space.Free >= MergeBytes(buffered: 0);

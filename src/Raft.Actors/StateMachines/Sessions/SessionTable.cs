@@ -1,4 +1,6 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.Sessions;
 
@@ -11,6 +13,18 @@ internal sealed class SessionTable
     /// <summary>The reply to a void decision. Clients of all releases then send the command again, and tell no caller.</summary>
     private static readonly NotLeader Again = new(RequestId: 0);
 
+    private static readonly UsedFormat<SessionId, Session> SessionRows = new(
+        OwnTables.Sessions,
+        static id => RowKey.Of(id.Value),
+        static used => SnapshotRecords.ToArray(SnapshotFormat.RowOf(used.Value.State(used.Key, used.UsedAt))),
+        static row => Use(SnapshotFormat.SessionIn(row)));
+
+    private static readonly UsedFormat<IdempotencyKey, KeyedReply> KeyRows = new(
+        OwnTables.Keys,
+        static key => key.Value,
+        static used => SnapshotRecords.ToArray(SnapshotFormat.RowOf(used.Value.State(used.Key, used.UsedAt))),
+        static row => Use(SnapshotFormat.KeyIn(row)));
+
     private readonly Func<LogEntry, ReadOnlyMemory<byte>> _apply;
     private readonly RecentlyUsed<SessionId, Session> _sessions;
     private readonly RecentlyUsed<IdempotencyKey, KeyedReply> _keys;
@@ -19,11 +33,12 @@ internal sealed class SessionTable
     private TimeSpan _now;
 
     /// <param name="apply">Makes the state machine apply a command.</param>
-    public SessionTable(Func<LogEntry, ReadOnlyMemory<byte>> apply)
+    /// <param name="tables">The tables of the group; null for some that never get a store.</param>
+    public SessionTable(Func<LogEntry, ReadOnlyMemory<byte>> apply, StateTables? tables = null)
     {
-        _apply = apply;
-        _sessions = new(session => ResultBytes -= session.Bytes);
-        _keys = new(keyed => ResultBytes -= keyed.Reply.Bytes);
+        (_apply, tables) = (apply, tables ?? new StateTables());
+        _sessions = new(tables, SessionRows, session => ResultBytes -= session.Bytes);
+        _keys = new(tables, KeyRows, keyed => ResultBytes -= keyed.Reply.Bytes);
     }
 
     /// <summary>
@@ -102,12 +117,28 @@ internal sealed class SessionTable
     /// <summary>Whether a key that was used by one log time may not have expired at another.</summary>
     public bool KeepsKeysFrom(TimeSpan time, TimeSpan now) => _keys.OldestUse <= time && now - time < _limits.KeyTimeout;
 
-    /// <summary>The table's state for a snapshot.</summary>
-    public SessionsState State() => new(
-        _now,
-        _limits,
-        [.. _sessions.Slots.Select(slot => slot.Value.State(slot.Key, slot.UsedAt))],
-        [.. _keys.Slots.Select(slot => new KeyState(slot.Key, slot.UsedAt, slot.Value.Command, slot.Value.Reply))]);
+    /// <summary>What a snapshot has of the table besides its rows.</summary>
+    public SessionsState Head() => new(_now, _limits, [], []);
+
+    /// <summary>Captures the rows for a snapshot.</summary>
+    public IStateCapture Capture() => new JoinedCapture(_sessions.Capture(), _keys.Capture());
+
+    /// <summary>Prepares a commit.</summary>
+    public void Summarize(Totals totals)
+    {
+        _sessions.Summarize(totals);
+        _keys.Summarize(totals);
+        totals["result bytes"] = ResultBytes;
+    }
+
+    /// <summary>Continues with the rows of a store.</summary>
+    public void Resume(Totals totals)
+    {
+        _sessions.Resume(totals);
+        _keys.Resume(totals);
+        ResultBytes = totals["result bytes"];
+        CountRetained();
+    }
 
     /// <summary>Replaces the table's state by that of a snapshot.</summary>
     /// <param name="state">The next sessions and keys of the snapshot.</param>
@@ -117,15 +148,14 @@ internal sealed class SessionTable
         (_now, _limits) = (state.Now, state.Limits);
         if (isFirst)
         {
-            _sessions.TrimTo(0);
-            _keys.TrimTo(0);
+            _sessions.Clear();
+            _keys.Clear();
             ResultBytes = 0;
-            _retained = new RetainedKeys(_limits.Retention);
         }
 
         foreach (var session in state.Sessions) _sessions.Add(session.Id, new Session(session), session.UsedAt);
-        foreach (var key in state.Keys) _keys.Add(key.Key, new KeyedReply(key.Command) { Reply = key.Reply }, key.UsedAt);
-        foreach (var key in state.Keys) _retained.Add(key.UsedAt);
+        foreach (var key in state.Keys) _keys.Add(key.Key, KeyedReply.Of(key), key.UsedAt);
+        if (!state.HasMore) CountRetained();
         ResultBytes += state.Sessions.Sum(session => session.Replies.Sum(reply => (long)reply.Value.Bytes))
             + state.Keys.Sum(key => (long)key.Reply.Bytes);
     }
@@ -139,20 +169,19 @@ internal sealed class SessionTable
     {
         if (ResultBytes <= _limits.MaxResultBytes) return;
         var target = _limits.MaxResultBytes / 2;
-        foreach (var slot in _sessions.Slots)
+        _sessions.Change(() => ResultBytes > target, session =>
         {
-            if (ResultBytes <= target) return;
-            var before = slot.Value.Bytes;
-            slot.Value.DropResults(ResultBytes - target);
-            ResultBytes -= before - slot.Value.Bytes;
-        }
-
-        foreach (var slot in _keys.Slots)
+            var before = session.Bytes;
+            session.DropResults(ResultBytes - target);
+            ResultBytes -= before - session.Bytes;
+            return before > 0;
+        });
+        _keys.Change(() => ResultBytes > target, keyed =>
         {
-            if (ResultBytes <= target) return;
-            ResultBytes -= slot.Value.Reply.Bytes;
-            slot.Value.Reply = slot.Value.Reply.Dropped();
-        }
+            var before = keyed.Reply;
+            (ResultBytes, keyed.Reply) = (ResultBytes - before.Bytes, before.Dropped());
+            return !before.IsDropped;
+        });
     }
 
     /// <summary>Drops the sessions and keys that were unused for their timeout, in log time.</summary>
@@ -188,8 +217,12 @@ internal sealed class SessionTable
     private void CountRetained()
     {
         _retained = new RetainedKeys(_limits.Retention);
-        foreach (var slot in _keys.Slots) _retained.Add(slot.UsedAt);
+        foreach (var usedAt in _keys.Uses.TakeWhile(usedAt => usedAt >= OldEnough)) _retained.Add(usedAt);
     }
+
+    private static Used<SessionId, Session> Use(SessionState state) => new(state.Id, new Session(state), state.UsedAt);
+
+    private static Used<IdempotencyKey, KeyedReply> Use(KeyState state) => new(state.Key, KeyedReply.Of(state), state.UsedAt);
 
     private static RequestRefused NoLongerStored(SessionCommand origin) => new(
         RequestId: 0,
@@ -205,8 +238,7 @@ internal sealed class SessionTable
 
     private ClientReply Apply(LogEntry entry, SessionCommand origin)
     {
-        if (!_sessions.TryGet(origin.Session, out var session)) return new SessionExpired(RequestId: 0);
-        _sessions.Touch(origin.Session, _now);
+        if (!_sessions.TryUse(origin.Session, _now, out var session)) return new SessionExpired(RequestId: 0);
         var before = session.Bytes;
         session.Acknowledge(origin.Acknowledged);
         ResultBytes -= before - session.Bytes;
@@ -250,5 +282,9 @@ internal sealed class SessionTable
         public CommandHash Command { get; } = command;
 
         public StoredReply Reply { get; set; }
+
+        public static KeyedReply Of(KeyState state) => new(state.Command) { Reply = state.Reply };
+
+        public KeyState State(IdempotencyKey key, TimeSpan usedAt) => new(key, usedAt, Command, Reply);
     }
 }

@@ -13,6 +13,8 @@ internal interface ITable
     /// <summary>About the memory of the rows that are not committed.</summary>
     long BufferedBytes { get; }
 
+    bool MayHaveRows { get; }
+
     IFrozenTable Freeze();
 
     void Clear();

@@ -12,9 +12,13 @@ internal static class RowKey
     private const string EndOfText = "\0\0";
     private const string EscapedZero = "\0\u0001";
 
-    public static string Of(long number) => string.Create(NumberLength, (ulong)(number ^ long.MinValue), static (key, bits) =>
+    public static string Of(long number) => string.Create(NumberLength, number, Write);
+
+    /// <summary>Returns two numbers, joined.</summary>
+    public static string Of(long first, long second) => string.Create(2 * NumberLength, (first, second), static (key, numbers) =>
     {
-        for (var i = NumberLength - 1; i >= 0; i--, bits >>= 16) key[i] = (char)bits;
+        Write(key, numbers.first);
+        Write(key[NumberLength..], numbers.second);
     });
 
     /// <summary>Returns a text as a part that others can follow.</summary>
@@ -83,5 +87,11 @@ internal static class RowKey
                 key[i] = (char)unit;
             }
         });
+    }
+
+    private static void Write(Span<char> key, long number)
+    {
+        var bits = (ulong)(number ^ long.MinValue);
+        for (var i = NumberLength - 1; i >= 0; i--, bits >>= 16) key[i] = (char)bits;
     }
 }

@@ -17,8 +17,15 @@ internal sealed class RowLayer<TValue>(RowFormat<TValue> format)
     /// <summary>The number of captures and commits that read the layer.</summary>
     public int Pins { get; set; }
 
-    public void Set(string key, TValue? value) =>
-        Bytes += format.MemoryOf(key, value) - (Rows.Set(key, value, out var former) ? format.MemoryOf(key, former) : 0);
+    /// <summary>Whether no row of it has replaced another one here, and no commit can have written one.</summary>
+    public bool IsPlain { get; set; } = true;
+
+    public void Set(string key, TValue? value)
+    {
+        var replaces = Rows.Set(key, value, out var former);
+        Bytes += format.MemoryOf(key, value) - (replaces ? format.MemoryOf(key, former) : 0);
+        IsPlain &= !replaces;
+    }
 
     /// <summary>Forgets a row that hides no other.</summary>
     public void Forget(string key)

@@ -19,14 +19,18 @@ internal sealed class RowSums(long bytes = 0, ulong hash = 0)
     /// <summary>About the size of the rows that the changes have deleted or shrunk, those of indexes included.</summary>
     public long DeletedBytes { get; private set; }
 
+    /// <summary>Whether it counts the runtime's rows, and not those of the state machine.</summary>
+    public bool IsOfOwn { get; init; }
+
     public void Add(ReadOnlySpan<byte> row) => (Bytes, Hash) = (Bytes + row.Length, Hash + XxHash3.HashToUInt64(row));
 
     /// <param name="change">The change.</param>
     /// <param name="before">The rows that these sums began with; null for none.</param>
     public void Apply(StoreChange change, IStoreReader? before)
     {
+        if (IsOfOwn != change.Key[0] >= OwnTables.Sessions) return;
         if (change.Value is null) DeletedBytes += DeletionBytes;
-        if (change.Key[0] >= StateTables.FirstIndex) return;
+        if (change.Key[0] >= StateTables.FirstIndex && !OwnTables.IsInSnapshot(change.Key[0])) return;
         if (change.Value is { } value) Add(value);
         if (before?.Get(change.Key) is not { } former) return;
         (Bytes, Hash) = (Bytes - former.Length, Hash - XxHash3.HashToUInt64(former));

@@ -20,7 +20,7 @@ internal sealed class SnapshotPages(IStoreReader view, StoreCommit record, int p
     private const int RecentPages = 256;
 
     private readonly Lock _lock = new();
-    private readonly SortedList<long, (long Number, byte[] Key)> _starts = new() { [0] = (0, CommitRows.Snapshot.From) };
+    private readonly SortedList<long, (long Number, Place Place)> _starts = new() { [0] = (0, StartOf(range: 0)!.Value) };
     private readonly Queue<long> _recent = new();
     private readonly XxHash128 _hash = new();
     private readonly RowSums _sums = new();
@@ -28,7 +28,7 @@ internal sealed class SnapshotPages(IStoreReader view, StoreCommit record, int p
     private long _hashed;
 
     /// <summary>The size of the snapshot, without its hash.</summary>
-    public long Length { get; } = record.StartBytes + record.RowBytes;
+    public long Length { get; } = record.SnapshotBytes();
 
     /// <summary>Returns the bytes from an offset to the end of their page; the hash from <see cref="Length"/> on.</summary>
     /// <exception cref="DamagedStoreException">The rows are not those that were committed.</exception>
@@ -38,13 +38,16 @@ internal sealed class SnapshotPages(IStoreReader view, StoreCommit record, int p
         {
             while (offset < Length ? offset < _page.Offset || offset >= _page.Offset + _page.Bytes.Length : _hashed < Length)
                 ReadPageBefore(Math.Min(offset, Length - 1));
-            if (_hashed == Length && _sums.Hash != record.RowHash) throw Mismatch();
+            if (_hashed == Length && _sums.Hash != record.RowHash + record.OwnHash) throw Mismatch();
             if (offset < Length) return _page.Bytes[(int)(offset - _page.Offset)..];
             var hash = new byte[SnapshotBytes.HashBytes];
             BinaryPrimitives.WriteUInt128LittleEndian(hash, _hash.GetCurrentHashAsUInt128());
             return hash.AsMemory((int)(offset - Length));
         }
     }
+
+    private static Place? StartOf(int range) =>
+        range < CommitRows.Snapshot.Count ? new Place(range, CommitRows.Snapshot[range].From) : null;
 
     private static DamagedStoreException Mismatch() => new("its rows are not those that were committed");
 
@@ -53,22 +56,40 @@ internal sealed class SnapshotPages(IStoreReader view, StoreCommit record, int p
     {
         var at = _starts.Count - 1;
         while (_starts.GetKeyAtIndex(at) > offset) at--;
-        var (start, (number, key)) = (_starts.GetKeyAtIndex(at), _starts.GetValueAtIndex(at));
-        var page = view.Scan(CommitRows.Snapshot with { From = key, MaxBytes = pageBytes });
-        var bytes = new ArrayBufferWriter<byte>(Math.Max(1, page.Rows.Sum(row => row.Value.Length)));
-        foreach (var row in page.Rows) bytes.Write(row.Value);
+        var (start, (number, place)) = (_starts.GetKeyAtIndex(at), _starts.GetValueAtIndex(at));
+        var (rows, next) = ReadPageAt(place);
+        var bytes = new ArrayBufferWriter<byte>(Math.Max(1, rows.Sum(row => row.Value.Length)));
+        foreach (var row in rows) bytes.Write(row.Value);
         var end = start + bytes.WrittenCount;
-        if (end > Length || (end < Length && page.Rest is null)) throw Mismatch();
+        if (end > Length || (end < Length && next is null)) throw Mismatch();
         _page = (start, bytes.WrittenMemory);
         if (start == _hashed)
         {
-            foreach (var row in page.Rows.Where(row => row.Key[0] > 0)) _sums.Add(row.Value);
+            foreach (var row in rows.Where(row => row.Key[0] > 0)) _sums.Add(row.Value);
             _hash.Append(bytes.WrittenSpan);
             _hashed = end;
         }
 
-        if (end == Length || !_starts.TryAdd(end, (number + 1, page.Rest!.From)) || (number + 1) % RecentPages == 0) return;
+        if (end == Length || !_starts.TryAdd(end, (number + 1, next!.Value)) || (number + 1) % RecentPages == 0) return;
         _recent.Enqueue(end);
         if (_recent.Count > RecentPages) _starts.Remove(_recent.Dequeue());
     }
+
+    /// <returns>The rows, and where the next page begins; null after the last.</returns>
+    private (List<StoreRow> Rows, Place? Next) ReadPageAt(Place first)
+    {
+        var (rows, next, left) = (new List<StoreRow>(), (Place?)first, (long)pageBytes);
+        while (next is var (range, key) && left > 0)
+        {
+            var page = view.Scan(CommitRows.Snapshot[range] with { From = key, MaxBytes = (int)left });
+            rows.AddRange(page.Rows);
+            left -= page.Rows.Sum(row => (long)row.Value.Length);
+            next = page.Rest is { } rest ? new Place(range, rest.From) : StartOf(range + 1);
+        }
+
+        return (rows, next);
+    }
+
+    /// <summary>A key in one of the ranges of <see cref="CommitRows.Snapshot"/>.</summary>
+    private readonly record struct Place(int Range, byte[] Key);
 }

@@ -11,7 +11,8 @@ internal sealed class StateTables
 {
     /// <summary>
     /// Tables from this number on are indexes, which follow from the others. A snapshot ends with the rows of those others, in
-    /// the order of their numbers. Number 0 is the runtime's. Stores contain the numbers, so they never change.
+    /// the order of their numbers. Number 0 and the <see cref="OwnTables"/> are the runtime's.
+    /// Stores contain the numbers, so they never change.
     /// </summary>
     public const byte FirstIndex = 64;
 
@@ -27,6 +28,9 @@ internal sealed class StateTables
 
     /// <summary>Whether rows were removed since the tables were last frozen for a commit.</summary>
     public bool HasRemovals { get; set; }
+
+    /// <summary>Whether the state machine has had a row since the tables were cleared.</summary>
+    public bool HasStateRows => _tables.Exists(table => table is { Number: < FirstIndex, MayHaveRows: true });
 
     /// <summary>About the memory of the rows that are not committed.</summary>
     public long BufferedBytes

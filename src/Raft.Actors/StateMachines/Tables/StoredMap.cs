@@ -31,6 +31,8 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
         }
     }
 
+    public bool MayHaveRows => _lowest is not null;
+
     public TValue this[string key] => Find(key) ?? throw new KeyNotFoundException();
 
     public TValue? Find(string key) => Find(ref key);
@@ -64,7 +66,24 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
         var layer = Newest();
         if (_layers.Count == 1 && tables.Store is null) layer.Forget(key);
         else layer.Set(key, value: null);
-        if (number < StateTables.FirstIndex) tables.HasRemovals = true;
+        if (number < StateTables.FirstIndex || OwnTables.IsInSnapshot(number)) tables.HasRemovals = true;
+    }
+
+    /// <summary>
+    /// Removes a row of a table whose rows are only added and removed, never replaced. One that comes and goes between two
+    /// commits then leaves no deletion to write.
+    /// </summary>
+    public void RemoveAdded(string key)
+    {
+        if (_layers is [.., { IsPlain: true } layer] && layer.Rows.TryGetValue(ref key, out _))
+        {
+            _read.OnChanged(key, value: null);
+            layer.Forget(key);
+        }
+        else
+        {
+            Remove(key);
+        }
     }
 
     public IEnumerable<(string Key, TValue Value)> In(KeyRange range) =>
@@ -77,7 +96,8 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
 
     IFrozenTable ITable.Freeze() => Pin();
 
-    void ITable.Clear()
+    /// <summary>Removes all rows, while there is no store.</summary>
+    public void Clear()
     {
         _layers.Clear();
         _read.ForgetLast();
@@ -111,7 +131,7 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
 
     private FrozenTable<TValue> Pin()
     {
-        foreach (var layer in _layers) layer.Pins++;
+        foreach (var layer in _layers) (layer.Pins, layer.IsPlain) = (layer.Pins + 1, false);
         return new FrozenTable<TValue>(this, [.. _layers], format);
     }
 
