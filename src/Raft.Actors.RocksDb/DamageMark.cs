@@ -21,7 +21,8 @@ internal sealed class DamageMark(string folder)
     {
         if (!File.Exists(_file)) return;
         var why = File.ReadAllText(_file);
-        if (!why.StartsWith(Unreadable, StringComparison.Ordinal) || NamesUnreadableFile(why)) throw new DamagedStoreException(why);
+        if (!why.StartsWith(Unreadable, StringComparison.Ordinal) || NamesUnreadableFile(why))
+            throw new DamagedStoreException(why);
         File.Delete(_file);
     }
 
@@ -59,5 +60,6 @@ internal sealed class DamageMark(string folder)
 
     /// <summary>RocksDB's texts differ by platform and call, but name the file. Reading it shows what is wrong.</summary>
     private bool NamesUnreadableFile(string error) =>
-        Directory.GetFiles(folder).Any(file => error.Contains(Path.GetFileName(file), StringComparison.Ordinal) && IsUnreadable(file));
+        Directory.GetFiles(folder)
+            .Any(file => error.Contains(Path.GetFileName(file), StringComparison.Ordinal) && IsUnreadable(file));
 }

@@ -49,7 +49,8 @@ internal sealed class ProcessStores
             HeapTrimmer.LeaveRoomFor(cacheBytes: _bytes / 2);
             return (engine, null);
         }
-        catch (Exception e) when (e.GetBaseException() is DllNotFoundException or EntryPointNotFoundException or BadImageFormatException)
+        catch (Exception e)
+            when (e.GetBaseException() is DllNotFoundException or EntryPointNotFoundException or BadImageFormatException)
         {
             return (null, $"RocksDB can't be loaded on {RuntimeInformation.RuntimeIdentifier} (see docs/install.md)");
         }

@@ -127,7 +127,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
             foreach (var path in Directory.Exists(_path) ? Directory.GetDirectories(_path) : [])
             {
                 if (path.EndsWith(Deleted, StringComparison.Ordinal) && !_hasSwept) Delete(path);
-                var isNumber = long.TryParse(Path.GetFileName(path), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id);
+                var isNumber =
+                    long.TryParse(Path.GetFileName(path), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id);
                 if (isNumber && path == PathOf(id)) ids.Add(id);
             }
 

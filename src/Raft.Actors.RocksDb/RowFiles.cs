@@ -53,7 +53,8 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
         {
             var (level, table) = (files[first].Level, files[first].FirstKey[0]);
             end = first;
-            while (end < files.Count && files[end] is { Bytes: < SmallBytes } next && (next.Level, next.LastKey[0]) == (level, table))
+            while (end < files.Count && files[end] is { Bytes: < SmallBytes } next
+                && (next.Level, next.LastKey[0]) == (level, table))
                 end++;
             if (level > 0 && end - first >= SmallFiles) yield return (files[first].FirstKey, files[end - 1].LastKey);
         }

@@ -15,6 +15,11 @@ internal static class JournalSpace
     /// </summary>
     public const int PagesPerStep = 256;
 
+    private const int PageBytes = 4096;
+
+    /// <summary>On a tight disk a step frees up to so many times as much.</summary>
+    private const int MaxHaste = 8;
+
     private const string Incremental = "2";
 
     /// <summary>Sets up a file that has no table yet. Later SQLite ignores the setting.</summary>
@@ -51,18 +56,24 @@ internal static class JournalSpace
 
     /// <summary>Frees the next pages, if there are so many that the file is worth shrinking.</summary>
     /// <param name="connection">A connection to the database.</param>
-    /// <returns>Whether there was something to free.</returns>
+    /// <param name="room">The free bytes on its disk.</param>
+    /// <param name="isIdle">Whether no write would have to wait.</param>
+    /// <returns>Whether the next step should follow soon: nobody writes, or the state stores need the space.</returns>
     /// <exception cref="SqliteException">The disk failed, or another writer held the lock for too long.</exception>
-    public static bool Shrink(SqliteConnection connection)
+    public static bool Shrink(SqliteConnection connection, long room, bool isIdle)
     {
         var free = long.Parse(JournalFile.Pragma(connection, "freelist_count"), CultureInfo.InvariantCulture);
         if (free < PagesPerStep) return false;
+        var isTight = free * PageBytes > room / 16;
+
+        // The pages that move pass through the write-ahead log, so a full disk has room only for small steps.
+        var pages = isTight ? Math.Clamp(room / 8 / PageBytes, PagesPerStep, MaxHaste * PagesPerStep) : PagesPerStep;
         using var command = connection.CreateCommand();
-        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({PagesPerStep})");
+        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({pages})");
         command.ExecuteNonQuery();
 
         // SQLite cuts the file when it moves the shorter one out of the write-ahead log.
         JournalFile.Checkpoint(connection, "PASSIVE");
-        return true;
+        return isIdle || isTight;
     }
 }

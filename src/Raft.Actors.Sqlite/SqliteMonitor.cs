@@ -152,7 +152,8 @@ internal sealed class SqliteMonitor : INodeJournal
             if (_isOver || Health.Failure is not null) return;
             var isIdle = !Mark();
             if (_file.LogBytes > MaxLogBytes) EmptyLog();
-            if (JournalSpace.Shrink(_connection) && isIdle) _timer.Change(ShrinkingInterval, Interval);
+            if (JournalSpace.Shrink(_connection, DiskFull.RoomAt(_file.Folder), isIdle))
+                _timer.Change(ShrinkingInterval, Interval);
             if (!_isEnding && _scrub.Step(_connection) is { } damage) _onDamage?.Invoke(damage);
         }
         catch (Exception e) when (SqliteErrors.IsFailedSync(e))

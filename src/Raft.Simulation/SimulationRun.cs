@@ -97,7 +97,8 @@ internal sealed class SimulationRun
         var adversary = _plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
         var created = NewCatalog(world, hocon);
         var connections = _plan.Options.HasConnections ? new Connections(world) : null;
-        var combined = _plan.Options is { HasStateStores: true, HasAdversary: false, Groups: 1, Faults.BlankDisk: > 0 } && created is null
+        var combined =
+            _plan.Options is { HasStateStores: true, HasAdversary: false, Groups: 1, Faults.BlankDisk: > 0 } && created is null
             ? new CombinedFaults(world.AllGroups[0])
             : null;
         Violation? violation = null;

@@ -53,18 +53,24 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         return folder;
     }
 
+    /// <summary>A replica no longer runs here, so its stores count as unused until it starts again.</summary>
+    public static void OnStopped(ActorSystem system, string persistenceId)
+    {
+        if (PathOf(system, persistenceId) is { } path) Of(system)?._started.TryRemove(path, out _);
+    }
+
     /// <summary>Deletes the stores of a journal that is being deleted. Those of another journal stay.</summary>
     /// <param name="system">The ActorSystem, whose node has stopped.</param>
     /// <param name="settings">The settings of any of its nodes.</param>
     /// <param name="persistenceId">The name of the journal.</param>
     /// <param name="journal">Its cluster, and the store that it names; null for none.</param>
-    public static void Delete(ActorSystem system, RaftSettings settings, string persistenceId, (ClusterId? Cluster, long? Store) journal)
+    public static void Delete(
+        ActorSystem system, RaftSettings settings, string persistenceId, (ClusterId? Cluster, long? Store) journal)
     {
         const string Why = "its replica is deleted";
         if (Of(system) is not { } setup) return;
         setup._budget.Remove(persistenceId);
         if (PathOf(system, persistenceId) is not { } path) return;
-        setup._started.TryRemove(path, out _);
         var folder = setup.Engine(new StorePlace(path, settings.StateCacheBytes));
         var cleanup = new StoreCleanup(settings.NodeId, folder, system.Log);
         if (journal.Store is { } named) cleanup.Delete(named, Why);
@@ -76,9 +82,11 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
     {
         if (Of(system) is not { } setup) return null;
         var root = JournalSetup.FolderOf(system) is { } data ? Path.Combine(data, FolderName) : null;
-        StoreFiles[] unused = [.. ReplicasIn(root).SelectMany(setup.UnusedIn).Where(one => one.Bytes > 0).OrderByDescending(one => one.Bytes)];
+        StoreFiles[] unused =
+            [.. ReplicasIn(root).SelectMany(setup.UnusedIn).Where(one => one.Bytes > 0).OrderByDescending(one => one.Bytes)];
         var whyUnusable = setup._probe is { IsCompletedSuccessfully: true, Result: var why } ? why : null;
-        return new StoreDiagnostics(whyUnusable, unused.Length, unused.Sum(one => one.Bytes), unused is [var first, ..] ? first.Path : "");
+        return new StoreDiagnostics(
+            whyUnusable, unused.Length, unused.Sum(one => one.Bytes), unused is [var first, ..] ? first.Path : "");
     }
 
     private static string[] ReplicasIn(string? root)
@@ -101,7 +109,9 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         return folder.ClosedIds.Select(folder.FilesOf);
     }
 
-    /// <summary>Loads the engine beside the first start, so that an operator learns of its absence before a state is large.</summary>
+    /// <summary>
+    /// Loads the engine beside the first start, so that an operator learns of its absence before a state is large.
+    /// </summary>
     private void Probe(IStoreFolder folder, ILoggingAdapter log)
     {
         var probe = new TaskCompletionSource<string?>();
@@ -109,7 +119,8 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         folder.Run(
             () =>
             {
-                if (folder.WhyUnusable is { } why) log.Warning("{Reason}, so every state stays in memory, however large.", why);
+                if (folder.WhyUnusable is { } why)
+                    log.Warning("{Reason}, so no state store can be used. A state that is not in one stays in memory.", why);
                 probe.SetResult(folder.WhyUnusable);
             },
             _ => { });

@@ -123,7 +123,7 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     }
 
     /// <summary>The undelivered effects of earlier commands, only to be read; null outside a group.</summary>
-    internal Outbox? Outbox { get; init; }
+    internal IOutbox? Outbox { get; init; }
 
     /// <summary>The command's entry, for a message about a command that fails.</summary>
     internal LogEntry? Entry { get; set; }
@@ -145,7 +145,7 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
 
     /// <summary>The context of the same command, for another state machine.</summary>
     /// <param name="outbox">A copy of <see cref="Outbox"/>, if that one applies the command later.</param>
-    internal CommandContext Again(Outbox? outbox = null) => new(index, term, time, group) { Outbox = outbox ?? Outbox };
+    internal CommandContext Again(IOutbox? outbox = null) => new(index, term, time, group) { Outbox = outbox ?? Outbox };
 
     private byte[] Hash(ulong number)
     {

@@ -35,7 +35,8 @@ internal static class SnapshotFormat
     public static IMessage RowOf(SessionState session) =>
         new Proto.Sessions { Limits = AnyLimits, HasMore = true, Sessions_ = { ToProto(session) } };
 
-    public static IMessage RowOf(KeyState key) => new Proto.Sessions { Limits = AnyLimits, HasMore = true, Keys = { ToProto(key) } };
+    public static IMessage RowOf(KeyState key) =>
+        new Proto.Sessions { Limits = AnyLimits, HasMore = true, Keys = { ToProto(key) } };
 
     public static IMessage RowOf(Effect effect) =>
         new Proto.Sessions { Limits = AnyLimits, HasMore = true, Effects = { ToProto(effect) } };

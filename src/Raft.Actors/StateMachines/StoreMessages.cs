@@ -22,7 +22,10 @@ internal sealed record CommitWanted(LogIndex Index, Action<ClusterId?> Answer);
 /// <param name="Store">The store.</param>
 /// <param name="Record">That commit.</param>
 /// <param name="Bytes">About the size of the changes.</param>
-internal sealed record StoreCommitted(IOrderedStore Store, StoreCommit Record, long Bytes);
+internal sealed record StoreCommitted(IOrderedStore Store, StoreCommit Record, long Bytes)
+{
+    public long Id => Store.Id;
+}
 
 /// <summary>The store's disk has no room for the next commit, or has room again.</summary>
 internal sealed record StoreLacksRoom(bool IsSo);

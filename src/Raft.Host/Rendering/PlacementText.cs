@@ -53,7 +53,8 @@ internal static class PlacementText
         foreach (var group in plan.Groups.Where(group => group.NewerLogAt is not null))
             Terminal.WriteLine(
                 output,
-                $"{group.NewerLogAt} has later entries of {group.Group}, but no replica has a state that they continue. They are lost.",
+                $"{group.NewerLogAt} has later entries of {group.Group}, but no replica has a state that they continue. "
+                + "They are lost.",
                 Tone.Warning);
         output.WriteLine("A lost process that returns deletes its replicas of these groups.");
     }

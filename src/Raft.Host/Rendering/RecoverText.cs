@@ -23,9 +23,9 @@ internal static class RecoverText
     public static string WithoutState(NodeStatus node) =>
         $"{node.NodeId} has lost the state of group {node.GroupId}, so the cluster can't continue from it yet. Start it together "
         + "with the other nodes that are left: one that has a state up to entry "
-        + $"{Readable.Number(node.FirstLogIndex.Value - 1)} or later sends it, and no write is lost. When {node.NodeId} has logged "
-        + "that it gets its state back, stop them and run this command again. Recover at another node only if that fails: it "
-        + $"gives up the entries that only {node.NodeId} has";
+        + $"{Readable.Number(node.FirstLogIndex.Value - 1)} or later sends it, and no write is lost. When {node.NodeId} "
+        + "has logged that it gets its state back, stop them and run this command again. Recover at another node only if "
+        + $"that fails: it gives up the entries that only {node.NodeId} has";
 
     /// <summary>Writes what the folder of a service has.</summary>
     public static void WriteGroups(TextWriter output, NodeId node, IReadOnlyList<StoredGroup> groups)

@@ -230,7 +230,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     }
 
     /// <inheritdoc/>
-    public void Attach(Outbox outbox) => _node!.Value.Shapes.Outbox = outbox;
+    public void Attach(IOutbox outbox) => _node!.Value.Shapes.Outbox = outbox;
 
     public void Detach()
     {

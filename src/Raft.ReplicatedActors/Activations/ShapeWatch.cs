@@ -24,7 +24,7 @@ internal sealed class ShapeWatch(ActivationScheduler scheduler, GroupShapes shap
     private readonly HashSet<string> _said = new(StringComparer.Ordinal);
     private IDisposable? _look;
 
-    public Outbox? Outbox { get; set; }
+    public IOutbox? Outbox { get; set; }
 
     /// <summary>What this build would misread, as sentences.</summary>
     public IEnumerable<string> Misread => shapes.InUse.Concat(OfUnhandled()).DistinctBy(shape => shape.Id)

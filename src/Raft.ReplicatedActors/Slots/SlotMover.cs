@@ -84,8 +84,9 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         if (_processesSince.Count > processes) _processesSince.RemoveRange(processes, _processesSince.Count - processes);
         while (_processesSince.Count < processes) _processesSince.Add(now);
 
-        // A load is a reason of its own, and has lasted.
-        _processes = load.IsEmpty || _load.IsLopsided ? processes : _processesSince.Count(since => now - since >= SplitAfter);
+        // A load is a reason of its own to use the processes that hold the replicas, but not one that may be passing.
+        var lasting = _processesSince.Count(since => now - since >= SplitAfter);
+        _processes = load.IsEmpty ? processes : Math.Max(lasting, _load.IsLopsided ? Math.Min(processes, load.Replicas) : 0);
     }
 
     private async Task SpreadAsync(int groups, CancellationToken cancellationToken)

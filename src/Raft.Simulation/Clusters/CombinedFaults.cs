@@ -31,7 +31,9 @@ internal sealed class CombinedFaults(SimulatedGroup group)
 
     private SimulatedNode[] Voters => [.. group.Observer.Cluster.CommittedMembers.VoterIds.Select(group.NodeOf)];
 
-    /// <summary>Starts the harmed nodes, or most of them. Afterwards the faults end, and the node with all data may start.</summary>
+    /// <summary>
+    /// Starts the harmed nodes, or most of them. Afterwards the faults end, and the node with all data may start.
+    /// </summary>
     public void Run()
     {
         World.IsLoaded = true;
@@ -95,7 +97,8 @@ internal sealed class CombinedFaults(SimulatedGroup group)
         foreach (var node in nodes)
         {
             var (store, draw) = (node.View.Disk.Store, _random.Next(10));
-            if (draw < 2 && nodes.Count(other => other.View.HasLostData) < (Voters.Length - 1) / 2 && !onlyStores) LoseJournal(node);
+            if (draw < 2 && nodes.Count(other => other.View.HasLostData) < (Voters.Length - 1) / 2 && !onlyStores)
+                LoseJournal(node);
             if (draw is < 2 or > 6 || node.Stores!.Peek(store) is null) continue;
             if (draw == 2 && !onlyStores)
             {
@@ -136,7 +139,8 @@ internal sealed class CombinedFaults(SimulatedGroup group)
     {
         var survivor = group.NodeOf(choice.Survivor.NodeId);
         foreach (var host in World.Hosts) host.Crash("stop for a recovery");
-        survivor.Reconfigure(survivor.Settings.WithRecovery(ClusterRecovery.Online(choice.Cluster, choice.Survivor.ClusterId, default)));
+        survivor.Reconfigure(
+            survivor.Settings.WithRecovery(ClusterRecovery.Online(choice.Cluster, choice.Survivor.ClusterId, default)));
         survivor.Host.Start("start with a recovery");
         if (!Rule.Holds(World.RunUntil(World.Loop.Now + Patience, () => Serves(survivor))))
             Fail($"the plan chose {survivor}, which has a state", "it does not serve");

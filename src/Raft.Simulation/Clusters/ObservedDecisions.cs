@@ -20,7 +20,7 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
     public int LatestFormat => _machine.LatestFormat;
 
-    public void Attach(Outbox outbox) => _machine.Attach(outbox);
+    public void Attach(IOutbox outbox) => _machine.Attach(outbox);
 
     public bool IsAwaited(ReadOnlyMemory<byte> command) => _machine.IsAwaited(command);
 

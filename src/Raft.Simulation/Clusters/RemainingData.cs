@@ -6,17 +6,21 @@ namespace Raft.Simulation.Clusters;
 /// <param name="nodes">The nodes.</param>
 internal sealed class RemainingData(IReadOnlyList<SimulatedNode> nodes)
 {
-    /// <summary>The nodes that have a state, or can get one that their log continues, perhaps through the logs of others.</summary>
+    /// <summary>
+    /// The nodes that have a state, or can get one that their log continues, perhaps through the logs of others.
+    /// </summary>
     public IReadOnlyList<SimulatedNode> WithState { get; } = Reach([.. nodes.Where(node => node.View is
     {
         Disk.Cluster: not null, IsShortOfRoom: false,
     })]);
 
     /// <summary>The nodes whose votes count, and whose disks have room.</summary>
-    public IReadOnlyList<SimulatedNode> Voting { get; } = [.. nodes.Where(node => node.View is { HasLostData: false, IsShortOfRoom: false })];
+    public IReadOnlyList<SimulatedNode> Voting { get; } =
+        [.. nodes.Where(node => node.View is { HasLostData: false, IsShortOfRoom: false })];
 
     /// <summary>Whether each node that may win an election has a state or can get one.</summary>
-    public bool CanLead => nodes.Where(node => !node.View.HasLostData && !Voting.Any(other => IsNewer(other, node))).All(WithState.Contains);
+    public bool CanLead =>
+        nodes.Where(node => !node.View.HasLostData && !Voting.Any(other => IsNewer(other, node))).All(WithState.Contains);
 
     /// <summary>Returns the newest of some committed entries that one of these nodes has; 0 if none has any.</summary>
     public static LogIndex NewestOf(IEnumerable<SimulatedNode> holders, Func<LogIndex, Term?> committed) =>
@@ -31,7 +35,8 @@ internal sealed class RemainingData(IReadOnlyList<SimulatedNode> nodes)
     {
         List<SimulatedNode> reached = [.. nodes.Where(node => node.View.Disk.Store == 0 || !node.View.HasHarmedStore)];
         bool CanBorrow(SimulatedNode node) => node.View.Disk is var disk
-            && reached.Exists(lender => lender.View.Disk.Log.Contains(disk.SnapshotIndex, disk.Log.TermAt(disk.SnapshotIndex)!.Value));
+            && reached.Exists(
+                lender => lender.View.Disk.Log.Contains(disk.SnapshotIndex, disk.Log.TermAt(disk.SnapshotIndex)!.Value));
         while (nodes.Except(reached).FirstOrDefault(CanBorrow) is { } next) reached.Add(next);
         return reached;
     }

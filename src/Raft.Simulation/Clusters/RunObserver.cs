@@ -82,7 +82,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     public void Found(Violation violation)
     {
-        if (!HasHistoryEnded || violation.Check is Recovered or CombinedFaults.Name || _checks.All.Any(check => check.Name == violation.Check))
+        if (!HasHistoryEnded || violation.Check is Recovered or CombinedFaults.Name
+            || _checks.All.Any(check => check.Name == violation.Check))
             Violation ??= violation;
     }
 

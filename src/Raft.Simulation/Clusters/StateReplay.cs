@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Raft.Actors.Effects;
 using Raft.Actors.Execution;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.Proto;

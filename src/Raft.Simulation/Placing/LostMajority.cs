@@ -108,6 +108,11 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
             {
                 (process, last) = (null, e.Message);
             }
+            catch (Exception e)
+            {
+                // Nobody awaits this task, so the violation is the only place to report it.
+                last = e.ToString();
+            }
         }
     }
 }

@@ -13,15 +13,19 @@ namespace Raft.Releases.Tests;
 /// <summary>What a service stored with the packages of a release opens whole.</summary>
 public sealed class EmbeddedDataTests
 {
-    public static TheoryData<string> Releases => [.. Records.Releases];
+    public static IEnumerable<object[]> Folders =>
+        from release in Records.Releases
+        from kind in (string[])["embedded", "stores"]
+        where kind == "embedded" || File.Exists(Records.PathOf(release, $"data/{kind}.txt"))
+        select new object[] { release, kind };
 
     public static TheoryData<string> ReleasesWithActors => [.. Records.Complete];
 
     [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task A_service_continues_with_the_groups_actors_reminders_and_effects_of_a_release(string release)
+    [MemberData(nameof(Folders))]
+    public async Task A_service_continues_with_the_groups_actors_reminders_and_effects_of_a_release(string release, string kind)
     {
-        using var fixture = new Fixture(release, "embedded");
+        using var fixture = new Fixture(release, kind);
         var delivered = Channel.CreateUnbounded<Statement>();
 
         await using var app = await EmbeddedService.StartAsync(

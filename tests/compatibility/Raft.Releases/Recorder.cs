@@ -13,11 +13,12 @@ internal static class Recorder
             case ["surfaces", var root, var folder]:
                 await WriteSurfacesAsync(root, folder);
                 return 0;
-            case ["embedded", var folder, var expected]:
-                await File.WriteAllLinesAsync(expected, await EmbeddedJournal.WriteAsync(folder));
+            case ["embedded", var folder, var expected, var hocon]:
+                await File.WriteAllLinesAsync(expected, await EmbeddedJournal.WriteAsync(folder, hocon));
                 return 0;
             default:
-                await Console.Error.WriteLineAsync("Usage: Raft.Releases surfaces REPOSITORY FOLDER | embedded FOLDER EXPECTED");
+                await Console.Error.WriteLineAsync(
+                    "Usage: Raft.Releases surfaces REPOSITORY FOLDER | embedded FOLDER EXPECTED HOCON");
                 return 2;
         }
     }

@@ -23,6 +23,12 @@ public sealed class DiskTrouble : IAsyncDisposable
     public static Task<DiskTrouble> FailingWritesAsync(int process, string file) =>
         BeginAsync(process, "pwrite64", "error=EIO", "-P", file);
 
+    /// <summary>Reading some files fails.</summary>
+    /// <param name="process">The process id.</param>
+    /// <param name="files">The paths of the files.</param>
+    public static Task<DiskTrouble> FailingReadsAsync(int process, IEnumerable<string> files) =>
+        BeginAsync(process, "read,pread64", "error=EIO", [.. files.SelectMany(file => (string[])["-P", file])]);
+
     /// <summary>Syncing a file fails.</summary>
     /// <param name="process">The process id.</param>
     /// <param name="file">The path of the file.</param>

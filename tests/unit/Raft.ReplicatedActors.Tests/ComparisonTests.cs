@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Event;
 using Google.Protobuf;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Effects;
+using Raft.Actors.GroupStates;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Xunit;

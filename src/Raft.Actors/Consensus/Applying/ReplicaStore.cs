@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Configuration;
+using Raft.Actors.Events;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
@@ -32,6 +33,11 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
 
     /// <summary>The stores that have had the node's state, and that the next snapshot replaces.</summary>
     private readonly HashSet<long> _used = [];
+
+    /// <summary>
+    /// The stores that came from the journal's snapshot and have outrun the journal. No new store may replace them.
+    /// </summary>
+    private readonly HashSet<long> _spared = [];
     private StoreTurns? _turns;
 
     /// <summary>The store with the state, or with the first part of the snapshot that is being restored.</summary>
@@ -57,7 +63,9 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>A store of this cluster with entries that the journal lacks. A recovery continues from there.</summary>
     public (long Id, LogPoint Last)? Ahead { get; private set; }
 
-    /// <summary>Whether even the store that the journal names is ahead of it, which proves the journal to be an old copy.</summary>
+    /// <summary>
+    /// Whether even the store that the journal names is ahead of it, which proves the journal to be an old copy.
+    /// </summary>
     public bool HasOutrunJournal { get; private set; }
 
     /// <summary>The size of the state as a snapshot at the last commit, in bytes; 0 before the first whole one.</summary>
@@ -78,9 +86,14 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// Returns the id of the store into which a snapshot is restored. It follows from the snapshot, so the next start finds what
     /// an interrupted one has restored.
     /// </summary>
-    public static long IdOf(StoredSnapshot snapshot, ClusterId cluster) => snapshot.IsCheckpoint
-        ? snapshot.Store
-        : (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{cluster} {snapshot.Last.Index} {snapshot.Parts.Hash}")) | 1;
+    public long IdOf(StoredSnapshot snapshot)
+    {
+        if (snapshot.IsCheckpoint) return snapshot.Store;
+        var id = (long)XxHash3.HashToUInt64(
+            Encoding.UTF8.GetBytes($"{state.Cluster} {snapshot.Last.Index} {snapshot.Parts.Hash}")) | 1;
+        while (_spared.Contains(id)) id += 2;
+        return id;
+    }
 
     /// <returns>What the state machine's actor needs; null if the state can't have a store.</returns>
     public StoreSetup? Start(IActorContext node, Capabilities machine, UnusedNumbers numbers)
@@ -94,7 +107,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <returns>Null if there is no such store.</returns>
     public OpenStore? Open(StoredSnapshot snapshot)
     {
-        (_named, _saved) = (IdOf(snapshot, state.Cluster), snapshot.Last.Index);
+        (_named, _saved) = (IdOf(snapshot), snapshot.Last.Index);
         if (!snapshot.IsCheckpoint && !TakesCheckpoints) return null;
         if (_turns is null && (folder is null || !settings.OnlyReports))
             throw new NodeHaltedException(
@@ -110,6 +123,11 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         {
             Close();
             if (snapshot.IsCheckpoint) Loss = $"its state store can't be used, because {e.Message}";
+            else if (_spared.Contains(_named)) return Open(snapshot);
+            else if (folder!.ClosedIds.Contains(_named) && folder.WhyUnusable is null)
+                log.Info(
+                    "{Node} replaces the state store {Path} by the snapshot in its journal, because {Reason}.",
+                    settings.NodeId, folder.FilesOf(_named).Path, e.Message);
             return null;
         }
         catch (IOException e)
@@ -123,7 +141,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     {
         foreach (var id in folder?.ClosedIds.Where(id => id != _named) ?? [])
         {
-            if (_cleanup!.RecordOf(id) is { RestoredBytes: 0 } record && record.Cluster == state.Cluster.Value) NoteIfAhead(id, record);
+            if (_cleanup!.RecordOf(id) is { RestoredBytes: 0 } record && record.Cluster == state.Cluster.Value)
+                NoteIfAhead(id, record);
         }
     }
 
@@ -192,7 +211,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         if (lacking <= 0) return SnapshotRoom.Free;
         bool IsOlder(long id) => _cleanup!.RecordOf(id) is { } record
             && record.Cluster == state.Cluster.Value && record.Index <= part.Last.Index.Value;
-        long[] older = [.. folder.ClosedIds.Where(id => id != _named && IsOlder(id)).Union(_used).Union(_replaced).Union([Arriving])];
+        long[] older =
+            [.. folder.ClosedIds.Where(id => id != _named && IsOlder(id)).Union(_used).Union(_replaced).Union([Arriving])];
         if (older.Sum(id => folder.FilesOf(id).Bytes) < lacking) return SnapshotRoom.Lacking;
         _whyDiscarded = $"{part.From} sends the newer state of entry {part.Last.Index}, and the disk has no room for both";
         _replaced.UnionWith(older);
@@ -207,6 +227,10 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         Loss ??= $"the snapshot that {from} has begun to send replaces it";
     }
 
+    /// <summary>Returns the only part of the checkpoint that names the store into which a snapshot has arrived.</summary>
+    public SnapshotPartSaved CheckpointOfArrived(LogIndex last) =>
+        new(last, Offset: 0, Checkpoints.PartOf(capture: 0, last, Arriving).Bytes);
+
     /// <summary>A snapshot replaces the state: that of the store which has arrived, or else one in the journal.</summary>
     public void OnInstalled(StoreCommitted? arrived)
     {
@@ -218,7 +242,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>A snapshot is on disk.</summary>
     public void OnSaved(StoredSnapshot snapshot)
     {
-        (_named, _saved) = (IdOf(snapshot, state.Cluster), snapshot.Last.Index);
+        (_named, _saved) = (IdOf(snapshot), snapshot.Last.Index);
         _replaced.UnionWith(_used);
         _used.RemoveWhere(id => id != _current?.Id);
         _used.Add(_named);
@@ -266,8 +290,13 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         _current = folder.Open(id) ?? throw new DamagedStoreException("it is missing");
         var record = CommitRows.RecordIn(_current) ?? throw new DamagedStoreException("it is empty");
         if (ProblemOf(record, snapshot) is not { } problem) return record;
-        HasOutrunJournal = NoteIfAhead(id, record);
-        if (HasOutrunJournal) _used.Remove(id);
+        if (NoteIfAhead(id, record))
+        {
+            HasOutrunJournal = true;
+            _used.Remove(id);
+            _spared.Add(id);
+        }
+
         throw new DamagedStoreException(problem);
     }
 
@@ -275,7 +304,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private bool NoteIfAhead(long id, StoreCommit record)
     {
         var last = record.LastEntry();
-        var isAhead = record.RestoredBytes == 0 && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
+        var isAhead =
+            record.RestoredBytes == 0 && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
         if (isAhead && !(Ahead?.Last.Index >= last.Index)) Ahead = (id, last);
         return isAhead;
     }
@@ -295,7 +325,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private string? WhySuperseded(StoreCommit record)
     {
         var last = record.LastEntry();
-        var isInJournal = last.Index <= _saved || (last.Index <= state.CommittedOnDisk && state.Log.Contains(last.Index, last.Term));
+        var isOnDisk = last.Index <= state.CommittedOnDisk || !folder!.IsDurable;
+        var isInJournal = last.Index <= _saved || (isOnDisk && state.Log.Contains(last.Index, last.Term));
         return state.Members.IsFormed && record.Cluster == state.Cluster.Value && Loss is null && isInJournal
             ? $"it ends with entry {last.Index}, which the node has without it"
             : null;

@@ -91,7 +91,9 @@ internal sealed class StateMachineLink(
     /// </summary>
     public bool IsLost => store.Loss is not null;
 
-    /// <summary>Returns the oldest snapshot that can give the node its state back, which must be newer than one that it has left.</summary>
+    /// <summary>
+    /// Returns the oldest snapshot that can give the node its state back, which must be newer than one that it has left.
+    /// </summary>
     public LogIndex? NeedsStateAt(LogIndex commitIndex) => !IsLost ? null : store.HasLeftState ? commitIndex.Next() : commitIndex;
 
     /// <summary>Whether the other members have outvoted this replica.</summary>
@@ -327,7 +329,7 @@ internal sealed class StateMachineLink(
                 case StoredSnapshot snapshot:
                     if (_toRestore == snapshot) _toRestore = null;
                     recovery.OnRestoreBegins();
-                    var id = ReplicaStore.IdOf(snapshot, Cluster());
+                    var id = store.IdOf(snapshot);
                     (_restoring, _restoredBytes) = (new SnapshotRestoring(snapshot, journal, _actor, id, _restoredBytes), 0);
                     _restoring.Continue();
                     break;

@@ -30,7 +30,9 @@ internal sealed class ForcedNewCluster(
                 node.Id, node.Settings.Group, recovery.Cluster, why);
     }
 
-    /// <summary>A store has entries that the journal has lost, so it takes the place of the log until the snapshot does.</summary>
+    /// <summary>
+    /// A store has entries that the journal has lost, so it takes the place of the log until the snapshot does.
+    /// </summary>
     public void ContinueFromStore(LogPoint last)
     {
         machine.RecoverAhead();

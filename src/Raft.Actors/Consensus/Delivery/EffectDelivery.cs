@@ -301,7 +301,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         if (hold.Milliseconds > 0 && (answer.WasHeld || _holders.Count < MaxHolds))
         {
             _holders.Add(hold.Holder);
-            if (_calls is not null) answer = HoldCalls(_calls, hold.Freezes, answer);
+            if (_calls is not null) answer = new CallHolding(_calls, _settings).Hold(hold.Freezes, Now - _leadsSince, answer);
             Timers.StartSingleTimer(ended, ended, TimeSpan.FromMilliseconds(Math.Min(hold.Milliseconds, MaxHoldMilliseconds)));
         }
 
@@ -309,32 +309,6 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         if (hold.Milliseconds > 0) return;
         Timers.Cancel(ended);
         EndHold(hold.Holder);
-    }
-
-    /// <summary>
-    /// A leader can't know which calls its predecessor has made. That one steps down within two election timeouts, and a request
-    /// timeout later its clients have sent their commands again, or have given up; those that wait longer are shut out.
-    /// </summary>
-    private EffectsHeld HoldCalls(IHeldCalls calls, bool freezes, EffectsHeld answer)
-    {
-        answer = answer with { Obstacle = calls.Hold(freezes) ?? "" };
-        if (!calls.MayHavePredecessor) return answer;
-        if (!_settings.IsCheckQuorumOn)
-            return answer with
-            {
-                Obstacle = "raft.check-quorum is off, and a former leader may still run handlers",
-                WaitMilliseconds = EffectsHeld.ForEver,
-            };
-        var left = _leadsSince + (2 * _settings.ElectionTimeoutMax) + _settings.Client.RequestTimeout - Now;
-        if (left <= TimeSpan.Zero)
-            return calls.Fence(_settings.Client.RequestTimeout)
-                ? answer
-                : answer with { Obstacle = "its leader has yet to shut out the commands that the former one began" };
-        return answer with
-        {
-            Obstacle = "its leader is new, and clients may still repeat the commands that the former one began",
-            WaitMilliseconds = (long)Math.Ceiling(left.TotalMilliseconds),
-        };
     }
 
     private void EndHold(string holder)

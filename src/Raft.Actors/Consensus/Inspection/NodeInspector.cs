@@ -78,7 +78,8 @@ internal sealed class NodeInspector(
         state.Members.AwaitsReadmission ? "it has lost journal data"
         : !state.Members.MayCampaign(state.CommitIndex) ? "it has no vote"
         : machine.IsLost ? "it has lost its state"
-        : !node.Settings.Attached.MayCampaign(state.Cluster) ? "its process waits to learn whether a recovery has replaced its cluster"
+        : !node.Settings.Attached.MayCampaign(state.Cluster)
+            ? "its process waits to learn whether a recovery has replaced its cluster"
         : journal.IsStalled ? node.Settings.WhyReadOnly() ?? "its disk is stalled"
         : null;
 

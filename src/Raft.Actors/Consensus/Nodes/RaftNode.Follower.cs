@@ -153,7 +153,8 @@ internal sealed partial class RaftNode
     /// <summary>Takes committed entries of a node that does not lead. Every later leader has them, too (Raft §5.4).</summary>
     private void OnEntriesLent(AppendEntries lent)
     {
-        if (lent.PreviousIndex != CommitIndex || lent.Entries.Count == 0 || !_log.Fits(lent.PreviousIndex, lent.PreviousTerm)) return;
+        if (lent.PreviousIndex != CommitIndex || lent.Entries.Count == 0 || !_log.Fits(lent.PreviousIndex, lent.PreviousTerm))
+            return;
         Merge(lent.Entries, lent.LeaderCommit, head: null);
         Commit(lent.Entries[^1].Index, waiting: []);
         if (CommitIndex < lent.LeaderCommit) _handlers.Lender.RequestCommitted();

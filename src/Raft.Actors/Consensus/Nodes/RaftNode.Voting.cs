@@ -14,9 +14,9 @@ internal sealed partial class RaftNode
         && (Role == RaftRole.Leader || _election.IsLeaderHeard(Now));
 
     /// <summary>
-    /// Whether this node adopts a newer term. It ignores the term of a pre-vote or a request for a state, and that of a candidate while it hears a leader,
-    /// unless the leader itself requested the election (dissertation §4.2.3, §9.6). A node that was removed ends no leader's term
-    /// by its answers.
+    /// Whether this node adopts a newer term. It ignores the term of a pre-vote or a request for a state, and that of a candidate
+    /// while it hears a leader, unless the leader itself requested the election (dissertation §4.2.3, §9.6). A node that was
+    /// removed ends no leader's term by its answers.
     /// </summary>
     private bool Binds(RaftRpc rpc) => rpc switch
     {

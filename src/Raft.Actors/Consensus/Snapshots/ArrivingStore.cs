@@ -37,7 +37,8 @@ internal sealed class ArrivingStore(SnapshotReception reception, RestoreTarget t
     {
         _hash.Append(part.Bytes.Span);
         if (reception.IsWhole && reception.Hash is { } hash && hash != _hash.GetCurrentHashAsUInt128()) return false;
-        machine.Receive(new RestorePart(part.Index, part.Bytes, IsFirst: part.Offset == 0, reception.IsWhole) { Target = target });
+        machine.Receive(
+            new RestorePart(part.Index, part.Bytes, IsFirst: part.Offset == 0, reception.IsWhole) { Target = target });
         if (reception.IsWhole) answer();
         else _answers.Enqueue(answer);
         return true;

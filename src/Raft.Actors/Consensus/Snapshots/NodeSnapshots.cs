@@ -193,7 +193,8 @@ internal sealed class NodeSnapshots(
     {
         _isTaking = false;
         var onlyCommits = inStore != 0 && IsPostponed;
-        if (Reception is null && Loss is null && !onlyCommits && (Newest?.IsReplacedBy(index, inStore) ?? index > Index)) return true;
+        if (Reception is null && Loss is null && !onlyCommits && (Newest?.IsReplacedBy(index, inStore) ?? index > Index))
+            return true;
         EndTurn();
         if (onlyCommits) AnswerRequesters(new SnapshotTaken(settings.NodeId, index, store.SnapshotBytes));
         else if (Reception is null) AnswerRequesters();

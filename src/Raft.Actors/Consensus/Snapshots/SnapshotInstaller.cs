@@ -8,8 +8,6 @@ using Raft.Actors.SignedLogs;
 using Raft.Actors.State;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
-using Raft.Actors.Tables;
-
 namespace Raft.Actors.Snapshots;
 
 /// <summary>
@@ -57,11 +55,11 @@ internal sealed class SnapshotInstaller(
     /// <summary>If a commit completes the store that was arriving, the journal gets the checkpoint that names it.</summary>
     public void OnStoreCommitted(StoreCommitted committed)
     {
-        if (!IsCompleting || _arriving is not { Committed: null, Reception: var reception } || committed.Store.Id != reception.Store)
+        if (!IsCompleting || _arriving is not { Committed: null, Reception: var reception }
+            || committed.Id != reception.Store)
             return;
         _arriving.Committed = committed;
-        var checkpoint = Checkpoints.PartOf(capture: 0, reception.Last.Index, reception.Store);
-        journal.Append(new SnapshotPartSaved(reception.Last.Index, Offset: 0, checkpoint.Bytes));
+        journal.Append(machine.Store.CheckpointOfArrived(reception.Last.Index));
         journal.WhenDurable(() => OnReceived(reception));
     }
 
@@ -83,7 +81,8 @@ internal sealed class SnapshotInstaller(
         snapshots.LacksRoomFor = room == SnapshotRoom.Lacking ? part.Length : null;
         if (room == SnapshotRoom.Lacking) node.WarnOnce(snapshots.Problem!);
         if (room != SnapshotRoom.AfterRestart) return room == SnapshotRoom.Free;
-        node.WarnOnce($"{node.Id} has room for the snapshot of {part.From} only in place of its old state, and restarts without it.");
+        node.WarnOnce(
+            $"{node.Id} has room for the snapshot of {part.From} only in place of its old state, and restarts without it.");
         node.Stop();
         return false;
     }
@@ -91,7 +90,8 @@ internal sealed class SnapshotInstaller(
     private void Refuse(SnapshotReception reception)
     {
         node.WarnOnce(
-            $"{node.Id} received a snapshot of entry {reception.Last.Index} that differs from the leader's. It asks for it again.");
+            $"{node.Id} received a snapshot of entry {reception.Last.Index} that differs from the leader's. It asks for "
+            + "it again.");
         snapshots.GiveUpReception();
     }
 

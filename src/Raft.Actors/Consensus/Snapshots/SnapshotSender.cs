@@ -55,7 +55,8 @@ internal sealed class SnapshotSender(
         foreach (var (id, progress) in leader.Followers)
         {
             var isStuck = progress.Transfer?.StandsStillFor(node.Now) > MaxStandstill;
-            if (progress.Mode == ReplicationMode.Snapshot && (isStuck || !leader.IsHeard(id, node.Now))) progress.GiveUpSnapshot();
+            if (progress.Mode == ReplicationMode.Snapshot && (isStuck || !leader.IsHeard(id, node.Now)))
+                progress.GiveUpSnapshot();
         }
 
         if (leader.Followers.Values.All(progress => progress.Mode != ReplicationMode.Snapshot)) End();

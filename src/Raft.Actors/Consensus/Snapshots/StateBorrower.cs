@@ -36,7 +36,8 @@ internal sealed class StateBorrower(
 
         var (log, commit) = (state.Log, state.CommitIndex);
         var committed = new LogPoint(commit, log.TermAt(commit)!.Value, Time: default);
-        var request = new RequestState(state.Cluster, node.Id, state.Term, log.Start, committed, machine.NeedsStateAt(commit)!.Value);
+        var request =
+            new RequestState(state.Cluster, node.Id, state.Term, log.Start, committed, machine.NeedsStateAt(commit)!.Value);
         foreach (var member in state.Members.Current.All.Where(member => member.Node != node.Id))
             send.WhenTermDurable(node.Peers[member.Node], request);
     }
@@ -49,7 +50,8 @@ internal sealed class StateBorrower(
             if (log.TermAt(request.After) is not { } term || entries is []) return;
             var committed = reader.Fitting(entries).TakeWhile(entry => entry.Index <= state.CommitIndex);
             send.WhenTermDurable(asker, new EntriesLent(
-                new AppendEntries(state.Cluster, node.Id, state.Term, request.After, term, [.. committed], state.CommitIndex, Round: 0)));
+                new AppendEntries(
+                    state.Cluster, node.Id, state.Term, request.After, term, [.. committed], state.CommitIndex, Round: 0)));
         }
 
         if (!machine.IsLost || first < log.FirstIndex || first > state.CommitIndex) return;

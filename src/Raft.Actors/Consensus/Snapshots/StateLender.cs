@@ -8,7 +8,9 @@ using Raft.Actors.Storage;
 
 namespace Raft.Actors.Snapshots;
 
-/// <summary>Sends a node's snapshot to members that have lost their state, while nobody leads (<see cref="StateBorrower"/>).</summary>
+/// <summary>
+/// Sends a node's snapshot to members that have lost their state, while nobody leads (<see cref="StateBorrower"/>).
+/// </summary>
 internal sealed class StateLender(
     NodeContext node, IRaftState state, DurableJournal journal, DurableSender send, NodeSnapshots snapshots,
     SnapshotRequests requests)
@@ -38,7 +40,8 @@ internal sealed class StateLender(
 
     public void OnReceived(SnapshotReceived reply)
     {
-        if (_loans.TryGetValue(reply.From, out var loan) && loan.Transfer.OnReceived(reply.Index, reply.Part, reply.Offset)) Send(loan);
+        if (_loans.TryGetValue(reply.From, out var loan) && loan.Transfer.OnReceived(reply.Index, reply.Part, reply.Offset))
+            Send(loan);
     }
 
     private Loan? LoanFor(RequestState request)
@@ -70,7 +73,8 @@ internal sealed class StateLender(
     private void Lend(Loan loan, ReadOnlyMemory<byte> data)
     {
         var offset = loan.Transfer.Next;
-        var part = loan.Outgoing.PartOf(state.Cluster, node.Id, loan.Term, offset, data, loan.Transfer.OnSent(data.Length, loan.Round));
+        var part =
+            loan.Outgoing.PartOf(state.Cluster, node.Id, loan.Term, offset, data, loan.Transfer.OnSent(data.Length, loan.Round));
         send.WhenTermDurable(loan.Borrower, new StateLent(state.Term, part));
     }
 

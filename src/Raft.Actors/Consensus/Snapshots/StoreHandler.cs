@@ -53,13 +53,15 @@ internal sealed class StoreHandler(
     {
         if (state.DueRecovery is not null)
             throw new NodeHaltedException(
-                $"{machine.Store.Loss}, so it can't continue the cluster. Keep its files, and see docs/operate/lost-majority.md.");
+                $"{machine.Store.Loss}, so it can't continue the cluster. Keep its files, and see "
+                + "docs/operate/lost-majority.md.");
         if (state.Members.Current.All.All(member => member.Node == node.Id) && machine.Store.Ahead is null)
             throw new NodeHaltedException(
                 $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "
                 + "docs/operate/state-store.md.");
         node.Logger.Warning(
-            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once another node has sent it a snapshot.",
+            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once another node has sent it a "
+            + "snapshot.",
             node.Id, machine.Store.Loss);
     }
 

@@ -18,7 +18,7 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
     public ReadOnlyMemory<byte> Metadata { get; init; }
 
     /// <summary>How many bytes the command would add to the state; null unless it was weighed. It does not travel.</summary>
-    public long? Growth { get; init; }
+    internal long? Growth { get; init; }
 
     /// <summary>Whether a node may have accepted an earlier attempt of this command of a session.</summary>
     public bool IsRepeated { get; init; }

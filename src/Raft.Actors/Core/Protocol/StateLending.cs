@@ -13,7 +13,8 @@ internal abstract record LendingRpc(ClusterId Cluster, NodeId From, Term Term) :
 /// <param name="Start">The entry after which its log begins.</param>
 /// <param name="Committed">The last entry that it knows to be committed.</param>
 /// <param name="Needed">The last entry that the state must have at least.</param>
-internal sealed record RequestState(ClusterId Cluster, NodeId From, Term Term, LogPoint Start, LogPoint Committed, LogIndex Needed)
+internal sealed record RequestState(
+    ClusterId Cluster, NodeId From, Term Term, LogPoint Start, LogPoint Committed, LogIndex Needed)
     : LendingRpc(Cluster, From, Term);
 
 /// <summary>The sender's state is too old for a <see cref="RequestState"/>, and it asks for the entries after it.</summary>
@@ -21,7 +22,8 @@ internal sealed record RequestState(ClusterId Cluster, NodeId From, Term Term, L
 /// <param name="From">The sender.</param>
 /// <param name="Term">The sender's term.</param>
 /// <param name="After">Its commit index.</param>
-internal sealed record RequestCommitted(ClusterId Cluster, NodeId From, Term Term, LogIndex After) : LendingRpc(Cluster, From, Term);
+internal sealed record RequestCommitted(ClusterId Cluster, NodeId From, Term Term, LogIndex After)
+    : LendingRpc(Cluster, From, Term);
 
 /// <summary>The answer to <see cref="RequestCommitted"/>.</summary>
 /// <param name="Append">The entries, all of which are committed, and the sender's commit index.</param>

@@ -106,12 +106,16 @@ internal static partial class RaftCodec
     private static EntriesLentRpc ToProto(EntriesLent m) => new() { Rpc = Header(m), Append = ToProto(m.Append) };
 
     private static EntriesLent FromProto(EntriesLentRpc p) =>
-        new(FromProto(p.Append ?? throw new FormatException("The entries are missing.")));
+        new(FromProto(
+            p.Append ?? throw new FormatException("The entries are missing.")) with { Journal = Journal(p.Append.Rpc) });
 
     private static StateLentRpc ToProto(StateLent m) => new() { Rpc = Header(m), Part = ToProto(m.Part) };
 
     private static StateLent FromProto(StateLentRpc p) =>
-        new(Header(p.Rpc).Term, FromProto(p.Part ?? throw new FormatException("The part of the snapshot is missing.")));
+        new(Header(p.Rpc).Term, FromProto(p.Part ?? throw new FormatException("The part is missing.")) with
+        {
+            Journal = Journal(p.Part.Rpc),
+        });
 
     private static SnapshotTakenMessage ToProto(SnapshotTaken m) =>
         new() { NodeId = m.NodeId.Value, Index = m.Index.Value, Bytes = m.Bytes };

@@ -1,4 +1,5 @@
 using Raft.Actors.Events;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;

@@ -75,8 +75,8 @@ internal static class DiskRule
             node,
             $"{node.NodeId} has {Readable.Bytes(disk.FreeBytes)} of {Readable.Bytes(disk.TotalBytes)} free at {disk.Folder}; "
             + $"its journal takes {Readable.Bytes(disk.JournalBytes)}.",
-            "Delete unused items through the API, free up space outside the data folder, or enlarge the disk. A node whose disk is "
-                + "full accepts only deletions.");
+            "Delete unused items through the API, free up space outside the data folder, or enlarge the disk. A node "
+                + "whose disk is full accepts only deletions.");
     }
 
     private static Finding Of(Severity severity, NodeDiagnostics node, string what, string advice) =>

@@ -17,9 +17,9 @@ internal static class StoreRule
                     Severity.Warning,
                     Subject,
                     node.NodeId,
-                    $"{node.NodeId} keeps every state in memory, because {why}.",
-                    "Run it on a supported platform with the library beside it, or set raft.state-store = off and a quota that fits "
-                        + "its memory.");
+                    $"{node.NodeId} can't use state stores, because {why}. A state that is not in one stays in memory.",
+                    "Run it on a supported platform with the library beside it. If it has never had a state store, you can set "
+                        + "raft.state-store = off and a quota that fits its memory instead.");
             if (node.Stores is { Unused: > 0 } stores) yield return OfUnused(node.NodeId, stores);
         }
     }

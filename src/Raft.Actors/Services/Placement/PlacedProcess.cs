@@ -93,7 +93,11 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         return Task.CompletedTask;
     }
 
-    public Task StopAsync(CatalogEntry entry) => _nodes.StopAsync(entry);
+    public async Task StopAsync(CatalogEntry entry)
+    {
+        await _nodes.StopAsync(entry).ConfigureAwait(false);
+        StateStoreSetup.OnStopped(_system, JournalOf(entry));
+    }
 
     public void Forget(CatalogEntry entry) => _nodes.Forget(entry);
 
@@ -127,7 +131,8 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
     public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) =>
         _ = AskAsync(ReporterName, survivor, request, Settings.HeartbeatInterval);
 
-    public void Tell(NodeId process, ClusterRecovers news) => _ = AskAsync(ReporterName, process, news, Settings.HeartbeatInterval);
+    public void Tell(NodeId process, ClusterRecovers news) =>
+        _ = AskAsync(ReporterName, process, news, Settings.HeartbeatInterval);
 
     public Task RecoverAsync(ClusterRecovery recovery) =>
         _systemNode.RestartAsync(recovery.Cluster, recovery, () => Task.CompletedTask);

@@ -101,8 +101,9 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
 
         if (choice is { IsPremature: true, Newer: { } newer })
             throw new GroupRefusedException(
-                $"{newer.NodeId} has the newest log of group {choice.Name}, and is getting the state that it has lost from another "
-                + "replica. Try again when it has. If it can't, stop it and name it as lost, which gives up its newer entries.");
+                $"{newer.NodeId} has the newest log of group {choice.Name}, and is getting the state that it has lost "
+                + "from another replica. Try again when it has. If it can't, stop it and name it as lost, which gives up "
+                + "its newer entries.");
 
         // The lost processes may only be cut off from this one.
         if (replicas.FirstOrDefault(r => r.LeaderId is { } id && lost.Contains(id)) is { } follower)
@@ -122,7 +123,8 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
     {
         var cluster = await context.GetClusterStatusAsync().ConfigureAwait(false);
         var (news, group) = (new ClusterRecovers(choice.Cluster, []), context.Settings.Group);
-        foreach (var node in cluster.Reports.Values.Where(report => report.NotesRecoveries).Select(report => new NodeId(report.Node)))
+        foreach (var node in cluster.Reports.Values.Where(report => report.NotesRecoveries)
+            .Select(report => new NodeId(report.Node)))
         {
             var answer = await context.Process.AskNodeAsync(group, node, news, context.Inquiries.Timeout).ConfigureAwait(false);
             if (answer is null) throw new NoAnswerException($"{node} does not answer. Repeat the recovery.");

@@ -15,7 +15,9 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
     /// <summary>Whether its cluster can elect a leader, so that the group needs no recovery.</summary>
     public bool HasMajority { get; private init; }
 
-    /// <summary>A replica with a newer log that has lost its state; null if there is none. The recovery gives that log up.</summary>
+    /// <summary>
+    /// A replica with a newer log that has lost its state; null if there is none. The recovery gives that log up.
+    /// </summary>
     public NodeStatus? Newer { get; private init; }
 
     /// <summary>Whether that replica is getting a state from another one, and will then be the better survivor.</summary>
@@ -40,7 +42,8 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
         ];
         if (usable is not [var best, ..]) return null;
         var choice = Compare(best, [.. replicas.Where(r => r.ClusterId == best.ClusterId)]) with { Entry = entry };
-        var named = replicas.Select(r => r.Successor).Append(known).OfType<ClusterId>().Where(id => id.Supersedes(best.ClusterId));
+        var named =
+            replicas.Select(r => r.Successor).Append(known).OfType<ClusterId>().Where(id => id.Supersedes(best.ClusterId));
         if (named.OrderByDescending(id => id.Generation()).ToArray() is not [var decided, ..]) return choice;
 
         // An earlier recovery is recorded. It stands, unless its replicas are lost as well.
@@ -59,10 +62,13 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
     private static (Term Term, LogIndex Index) LastOf(NodeStatus replica) =>
         replica.StoreAhead is { } store ? (store.Term, store.Index) : (replica.LastLogTerm, replica.LastLogIndex);
 
-    /// <summary>A replica without its state votes for one whose log is as new, or else leads once it has borrowed a state.</summary>
+    /// <summary>
+    /// A replica without its state votes for one whose log is as new, or else leads once it has borrowed a state.
+    /// </summary>
     private static RecoveryChoice Compare(NodeStatus best, NodeStatus[] replicas)
     {
-        var stateless = replicas.Where(r => r.HasLostState && r.HasNewerLogThan(best) && !(best.StoreAhead?.Index >= r.LastLogIndex));
+        var stateless =
+            replicas.Where(r => r.HasLostState && r.HasNewerLogThan(best) && !(best.StoreAhead?.Index >= r.LastLogIndex));
         var mendable = Electorate.Newest(stateless.Where(r => Electorate.LenderFor(r, replicas) is not null));
         var candidate = mendable ?? best;
         var voting = replicas.Where(r => !r.AwaitsReadmission && !(r.HasLostState && r.HasNewerLogThan(candidate)));

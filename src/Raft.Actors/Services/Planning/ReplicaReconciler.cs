@@ -231,7 +231,8 @@ internal sealed class ReplicaReconciler
         }
 
         // A group that began anew while this process was away has the same name, and none of its data.
-        if (await _process.ClusterOfJournalAsync(entry).ConfigureAwait(false) is { } own && own != cluster && !cluster.Supersedes(own))
+        if (await _process.ClusterOfJournalAsync(entry).ConfigureAwait(false) is { } own && own != cluster
+            && !cluster.Supersedes(own))
             Keep(entry, $"it belongs to cluster {own}, and the group now has cluster {cluster}");
         else
             await DeleteAsync(entry, "whose replica has moved away").ConfigureAwait(false);
@@ -265,7 +266,8 @@ internal sealed class ReplicaReconciler
     {
         if (replica.Runs || entry.IsHostedBy(Self))
         {
-            var mayBeUnknown = replica.IsForgotten && (await OwnClusterAsync(_settings.Group).ConfigureAwait(false)).Generation() > 0;
+            var mayBeUnknown =
+                replica.IsForgotten && (await OwnClusterAsync(_settings.Group).ConfigureAwait(false)).Generation() > 0;
             await StopAsync(replica, entry).ConfigureAwait(false);
             if (mayBeUnknown) Keep(entry, "the recovered system group does not know it");
             else await DeleteAsync(entry, "which was dropped").ConfigureAwait(false);

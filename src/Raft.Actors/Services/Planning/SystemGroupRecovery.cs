@@ -84,8 +84,8 @@ internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringPro
         Learn(news.Processes);
         if (news.Cluster.IsSiblingOf(own) && _sibling != news.Cluster)
             context.Log.Error(
-                "The service runs twice: it was recovered as {Cluster} here, and as {Other} by {Processes}. Each takes writes that "
-                + "the other lacks. See docs/operate/lost-majority.md.",
+                "The service runs twice: it was recovered as {Cluster} here, and as {Other} by {Processes}. Each takes "
+                + "writes that the other lacks. See docs/operate/lost-majority.md.",
                 own, _sibling = news.Cluster, string.Join(", ", news.Processes));
         return news.Cluster.Supersedes(own);
     }

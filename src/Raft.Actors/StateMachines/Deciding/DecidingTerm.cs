@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Effects;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Log;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -49,7 +50,7 @@ internal sealed class DecidingTerm(
     public long MaxStateBytes => quota();
 
     /// <inheritdoc/>
-    public long MaxOutboxBytes => settings.MaxStateBytes;
+    public long MaxOutboxBytes => Math.Min(settings.MaxStateBytes, quota());
 
     /// <inheritdoc/>
     public MemberReports Members { get; private set; } = begin.Members;

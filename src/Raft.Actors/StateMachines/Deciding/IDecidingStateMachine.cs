@@ -19,7 +19,7 @@ internal interface IDecidingStateMachine : IStateMachine
     int LatestFormat => 0;
 
     /// <summary>Gives it the group's undelivered effects, to read them between entries too.</summary>
-    void Attach(Outbox outbox)
+    void Attach(IOutbox outbox)
     {
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Log;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;

@@ -26,7 +26,7 @@ public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
     /// </summary>
     public TimeSpan DeliveredBefore { get; init; }
 
-    /// <inheritdoc cref="Outbox.DeliveredBetween"/>
+    /// <summary>A later span of due times whose effects are all delivered, although an earlier one is stuck.</summary>
     internal (TimeSpan After, TimeSpan Before) DeliveredBetween { get; init; }
 
     /// <inheritdoc cref="EffectPosition.Number"/>

@@ -6,8 +6,8 @@ namespace Raft.Actors.Effects;
 
 /// <summary>
 /// Chooses the part of the outbox that a leader has in memory, so that a backlog costs neither memory nor time, and holds up no
-/// other effect (docs/design/state-store.md). Each effect is read once, in order. A full lane leaves its later ones in the outbox,
-/// and reads them when it has room. Failed effects beyond a limit are set aside, until the outbox is read again. Pure.
+/// other effect (docs/design/state-store.md). Each effect is read once, in order. A full lane leaves its later ones in the
+/// outbox, and reads them when it has room. Failed effects beyond a limit are set aside, until the outbox is read again. Pure.
 /// </summary>
 /// <param name="lanes">The effects in memory that have a lane.</param>
 /// <param name="retries">Those that have failed.</param>
@@ -68,7 +68,8 @@ internal sealed class EffectWindow(EffectLanes lanes, EffectRetries retries, int
         var position = effect.Position;
         Next = position.Next();
         if (of is not { Name: var lane }) return Marked(effect);
-        if (_behind.TryGetValue(lane, out var left)) _behind[lane] = left with { Last = position > left.Last ? position : left.Last };
+        if (_behind.TryGetValue(lane, out var left))
+            _behind[lane] = left with { Last = position > left.Last ? position : left.Last };
         else if (IsAside(lane)) _aside.Count++;
         else if (!HasRoom(lane)) _behind[lane] = (position, position);
         else return Add(effect, of.Value);
@@ -110,7 +111,7 @@ internal sealed class EffectWindow(EffectLanes lanes, EffectRetries retries, int
     public IReadOnlyList<Guid>? TrySetAside(Effect effect, TimeSpan now)
     {
         if (retries.Contains(effect.Id) || (retries.Count < MaxCount && retries.Bytes < MaxBytes)) return null;
-        IReadOnlyList<Effect> dropped = [effect];
+        Effect[] dropped = [effect];
         if (lanes.NameOf(effect.Id) is { } lane)
         {
             if (lanes.TryDrop(lane) is not { } all) return null;
@@ -121,16 +122,18 @@ internal sealed class EffectWindow(EffectLanes lanes, EffectRetries retries, int
         }
 
         if (!(_triedTo > dropped[^1].Position)) _triedTo = dropped[^1].Position;
-        _aside = (_aside.Count == 0 ? now : _aside.Since, _aside.Count + dropped.Count);
+        _aside = (_aside.Count == 0 ? now : _aside.Since, _aside.Count + dropped.Length);
         return [.. dropped.Select(one => one.Id)];
     }
 
     private bool IsPassDue(TimeSpan now) => _aside.Count > 0 && !_hasMore
         && ((2 * retries.Count < MaxCount && 2 * retries.Bytes < MaxBytes)
-            || now - _aside.Since >= new TimeSpan(Math.Max(maxPause.Ticks, Math.Min(_aside.Count * PausePerEffect.Ticks, LongestPause.Ticks))));
+            || now - _aside.Since >= new TimeSpan(
+                Math.Max(maxPause.Ticks, Math.Min(_aside.Count * PausePerEffect.Ticks, LongestPause.Ticks))));
 
     private bool HasRoom(string lane) =>
-        lanes.CountOf(lane) is var count && (count == 0 || (count < maxInLane && lanes.Count < MaxCount && lanes.Bytes < MaxBytes));
+        lanes.CountOf(lane) is var count
+            && (count == 0 || (count < maxInLane && lanes.Count < MaxCount && lanes.Bytes < MaxBytes));
 
     private bool IsAside(string lane) =>
         _lanesAside is { } bits && Enumerable.Range(0, FilterHashes).All(hash => bits[BitOf(lane, hash)]);

@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 

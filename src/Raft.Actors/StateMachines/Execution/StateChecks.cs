@@ -18,7 +18,9 @@ internal sealed class StateChecks(
     private readonly TimeSpan _interval = machine.CaptureCanonical is null ? TimeSpan.Zero : guards.StateCheckInterval;
     private IStateCheck? _current;
 
-    /// <summary>Hashes of different kinds are not compared. So one that c844d11e would not reach is given as the other kind.</summary>
+    /// <summary>
+    /// Hashes of different kinds are not compared. So one that c844d11e would not reach is given as the other kind.
+    /// </summary>
     private bool _isOfOtherKind;
 
     /// <summary>The size decides how the state is hashed, and not where it is, so that all replicas choose alike.</summary>

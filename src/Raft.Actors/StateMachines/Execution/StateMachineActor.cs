@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
@@ -214,7 +215,8 @@ internal sealed class StateMachineActor(
         {
             _writingSince = telemetry.SnapshotBegins();
             var state = WholeState.CaptureOf(machine);
-            _writing = new SnapshotWriting(++_captures, _lastApplied, _state.CaptureMetadata(), state, partBytes);
+            var all = new JoinedCapture(_state.CaptureMetadata(), state);
+            _writing = new SnapshotWriting(++_captures, _lastApplied, all, partBytes);
             WritePart(_writing);
         });
     }

@@ -1,3 +1,4 @@
+using Raft.Actors.GroupStates;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 

@@ -55,7 +55,9 @@ internal sealed class StoreCommitter
     private ICancelable? _roomTimer;
     private ICancelable? _shortTimer;
 
-    /// <summary>The cluster of the snapshot that is <see cref="RestoreTarget.IsArriving"/>, until the store has all of it.</summary>
+    /// <summary>
+    /// The cluster of the snapshot that is <see cref="RestoreTarget.IsArriving"/>, until the store has all of it.
+    /// </summary>
     private ClusterId? _arriving;
     private bool _isWanted;
     private bool _isRefused;
@@ -134,7 +136,9 @@ internal sealed class StoreCommitter
         return isAwaited;
     }
 
-    /// <summary>The tables have the rows in the first bytes of the snapshot, and no others; 0 if they can't be committed.</summary>
+    /// <summary>
+    /// The tables have the rows in the first bytes of the snapshot, and no others; 0 if they can't be committed.
+    /// </summary>
     public void OnPartRestored(long bytes, RestoreTarget target)
     {
         _restoring = (bytes, target.Length - bytes);

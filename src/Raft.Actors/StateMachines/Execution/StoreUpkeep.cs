@@ -25,7 +25,9 @@ internal sealed class StoreUpkeep
     private ICancelable _scrub;
     private ICancelable? _mergeTimer;
 
-    /// <summary>The size of the files beyond that of the rows after the last merge: indexes, less what compression saves.</summary>
+    /// <summary>
+    /// The size of the files beyond that of the rows after the last merge: indexes, less what compression saves.
+    /// </summary>
     private long _overhead;
     private bool _isMerging;
     private bool _isOver;
@@ -76,7 +78,9 @@ internal sealed class StoreUpkeep
                 failure, () => (Reclaimed, _overhead) = (Reclaimed + deleted, _store.Bytes - Math.Min(live, _room.LiveBytes))));
     }
 
-    /// <summary>After an error the engine merges nothing until the store is opened again, which is of no use on a full disk.</summary>
+    /// <summary>
+    /// After an error the engine merges nothing until the store is opened again, which is of no use on a full disk.
+    /// </summary>
     private void OnMerged(Exception? failure, Action book)
     {
         if (_isOver) return;

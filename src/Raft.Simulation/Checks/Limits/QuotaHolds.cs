@@ -25,7 +25,8 @@ internal sealed class QuotaHolds() : Check("the quota holds", "docs/design/node.
         if (!IsExceeded(cluster, node)) return;
         foreach (var entry in node.Log.Range(change.Before.LastIndex.Next(), change.After.LastIndex))
         {
-            if (NeedsSpace(node, entry.Kind, entry.Command) && !node.Weightless.Any(one => one.Span.SequenceEqual(entry.Command.Span)))
+            if (NeedsSpace(node, entry.Kind, entry.Command)
+                && !node.Weightless.Any(one => one.Span.SequenceEqual(entry.Command.Span)))
                 throw Violated(Size(cluster, node), $"{node} accepted entry {entry.Index}, which needs space");
         }
     }

@@ -54,7 +54,8 @@ internal sealed class StoresFollowTheLog() : Check("state stores follow the log"
         var isOnlyCopy = id == node.Disk.Store || record.Index > node.Disk.Log.LastIndex.Value;
         if (isOnlyCopy && isDiskFull && record.Index <= _committed.Value) node.HasHarmedStore = true;
         else if (isOnlyCopy)
-            throw Violated($"{node} has the entries up to {record.Index} only with one of its state stores", "it deletes that store");
+            throw Violated(
+                $"{node} has the entries up to {record.Index} only with one of its state stores", "it deletes that store");
     }
 
     /// <inheritdoc/>

@@ -18,9 +18,9 @@ internal static class EmbeddedJournal
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     /// <returns>What a later release must find, as tests/compatibility/releases/README.md describes it.</returns>
-    public static async Task<IReadOnlyList<string>> WriteAsync(string folder)
+    public static async Task<IReadOnlyList<string>> WriteAsync(string folder, string hocon)
     {
-        await using var app = await EmbeddedService.StartAsync(folder, (_, _, stop) => Task.Delay(Timeout.Infinite, stop));
+        await using var app = await EmbeddedService.StartAsync(folder, (_, _, stop) => Task.Delay(Timeout.Infinite, stop), hocon);
         var groups = app.Services.GetRequiredService<RaftGroups>();
         var actors = app.Services.GetRequiredService<IActorClient>();
         await groups.CreateAsync("orders", EmbeddedService.Store);

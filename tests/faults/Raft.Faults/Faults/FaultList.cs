@@ -52,6 +52,13 @@ internal static class FaultList
             WhyNot = () => PowerDisk.WhyNot,
         },
         new("store-flipped-bit", 0, StoreFaults.FlippedBitAsync) { Members = 3, NeedsStores = true },
+        new("store-read-error", 0, StoreFaults.ReadErrorAsync)
+        {
+            Members = 3,
+            NeedsStores = true,
+            WhyNot = () => DiskTrouble.WhyNot,
+        },
+        new("wrong-journal", 1, StoreFaults.WrongJournalAsync) { Members = 3, NeedsStores = true },
         new("replace-member", 1, MembersFaults.ReplaceAsync) { PrepareAsync = MembersFaults.StartSpareAsync },
         new("grow-and-shrink", 0, MembersFaults.GrowAndShrinkAsync)
         {

@@ -1,9 +1,12 @@
+using System.Globalization;
+
 namespace Raft.Faults.Faults;
 
 /// <summary>Faults of nodes whose state is in RocksDB, and whose journals have dropped the entries that led to it.</summary>
 internal static class StoreFaults
 {
     private const double FullSeconds = 4;
+    private const int NextFiles = 300;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     public static async Task PowerCutAsync(Scene scene)
@@ -44,6 +47,48 @@ internal static class StoreFaults
         await scene.Cluster.StartAsync(node);
         await scene.Cluster.WaitForLineAsync(node, "has lost its state", Patience, scene.Cancellation);
         await scene.Cluster.WaitForLineAsync(node, "restored its state", Patience, scene.Cancellation);
+    }
+
+    /// <summary>A running follower can't read its files of rows. It must get its state back from the leader.</summary>
+    public static async Task ReadErrorAsync(Scene scene)
+    {
+        await AwaitCheckpointsAsync(scene);
+        var node = scene.Followers[0];
+
+        // Files come and go, so the error covers the names of the next ones, too.
+        var files = Directory.GetFiles(scene.Cluster.DataOf(node), "*.sst", SearchOption.AllDirectories);
+        var newest = files.MaxBy(Path.GetFileName, StringComparer.Ordinal)!;
+        var number = int.Parse(Path.GetFileNameWithoutExtension(newest), CultureInfo.InvariantCulture);
+        var next =
+            Enumerable.Range(number + 1, NextFiles).Select(n => Path.Combine(Path.GetDirectoryName(newest)!, $"{n:d6}.sst"));
+        await using var disk = await DiskTrouble.FailingReadsAsync(scene.Cluster.ProcessOf(node), files.Concat(next));
+        await scene.Cluster.WaitForLineAsync(node, "has lost its state", Patience, scene.Cancellation);
+        await scene.Cluster.WaitForLineAsync(node, "gets its state back", Patience, scene.Cancellation);
+    }
+
+    /// <summary>Each node starts once with an empty journal beside its store. With the right journals all data is back.</summary>
+    public static async Task WrongJournalAsync(Scene scene)
+    {
+        await AwaitCheckpointsAsync(scene);
+        await Task.WhenAll(scene.Nodes.Select(scene.Cluster.KillAsync));
+        foreach (var node in scene.Nodes)
+        {
+            var data = scene.Cluster.DataOf(node);
+            var aside = Directory.CreateDirectory($"{data}-aside").FullName;
+            MoveFiles(data, aside);
+            await scene.Cluster.StartAsync(node);
+            await scene.Cluster.WaitForLineAsync(node, "keeps the state store", Patience, scene.Cancellation);
+            await scene.Cluster.KillAsync(node);
+            foreach (var file in Directory.GetFiles(data)) File.Delete(file);
+            MoveFiles(aside, data);
+        }
+
+        await Task.WhenAll(scene.Nodes.Select(node => scene.Cluster.StartAsync(node)));
+    }
+
+    private static void MoveFiles(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from)) File.Move(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
     /// <summary>Otherwise the fault could strike before any journal relies on its store.</summary>

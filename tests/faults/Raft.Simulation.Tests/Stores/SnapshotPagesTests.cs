@@ -22,7 +22,8 @@ public sealed class SnapshotPagesTests : IDisposable
     {
         StoreChange index = new([StateTables.FirstIndex], [7]);
         using var before = _store.OpenView();
-        _store.Commit(CommitRows.Of(_record, Start, [.. _rows, index], before, reclaimed: 0));
+        _store.Commit(
+            CommitRows.Of(_record, new SnapshotStart(Start[..1], Start.AsMemory(1)), [.. _rows, index], before, reclaimed: 0));
     }
 
     public void Dispose() => _store.Dispose();

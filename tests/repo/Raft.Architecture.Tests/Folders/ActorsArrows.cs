@@ -38,12 +38,13 @@ internal static class ActorsArrows
         ("Sessions", ["Protocol", "Effects"]),
         ("Watching", ["Protocol"]),
         ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Stores", "Telemetry", "Watching"]),
-        ("Tables", ["Protocol", "Stores", "StateMachines"]),
-        ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration"]),
+        ("Tables", ["Protocol", "Formatting", "Stores", "StateMachines"]),
+        ("GroupStates", ["Protocol", "Effects", "Sessions", "Watching", "StateMachines", "Tables"]),
+        ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration", "GroupStates"]),
         ("Execution",
         [
             "Protocol", "Effects", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding", "Stores",
-            "Tables",
+            "Tables", "GroupStates",
         ]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
 
@@ -54,12 +55,12 @@ internal static class ActorsArrows
         ("Applying",
         [
             "Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime", "Integrity",
-            "Deciding", "Execution", "Stores", "Tables",
+            "Deciding", "Execution", "Stores", "Tables", "Log", "Membership", "State",
         ]),
         ("SignedLogs", OfHandlers),
         ("Transfers", OfHandlers),
         ("Readmission", [.. OfHandlers, "Transfers"]),
-        ("Snapshots", [.. OfHandlers, "Applying", "SignedLogs", "Readmission"]),
+        ("Snapshots", [.. OfHandlers, "Applying", "SignedLogs", "Readmission", "Formatting"]),
         ("Reads", [.. OfHandlers, "Applying", "Transfers"]),
         ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads", "Deciding", "Execution"]),
         ("Hibernation", [.. OfHandlers, "Transfers", "Snapshots", "Reads", "Deciding"]),
@@ -83,14 +84,17 @@ internal static class ActorsArrows
         ("Groups",
         [
             .. Pure, "Backups", "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Nodes", "Clients",
-            "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery", "Stores",
+            "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery", "Stores", "Tables",
         ]),
 
         // Services
         ("KeyValue", ["Protocol", "Configuration", "Telemetry", "Watching", "StateMachines", "Tables", "Execution", "Clients"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
-            [.. Pure, "Configuration", "StateMachines", "Execution", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
+        [
+            .. Pure, "Configuration", "StateMachines", "GroupStates", "Execution", "Nodes", "Clients", "Monitoring", "Watching",
+            "Groups",
+        ]),
         ("Planning", [.. Pure, "Configuration", "Nodes", "Clients", "Groups", "Catalog"]),
         ("Placement",
         [

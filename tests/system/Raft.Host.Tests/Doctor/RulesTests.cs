@@ -255,7 +255,7 @@ public sealed class RulesTests
     [InlineData(50L << 20, nameof(Severity.Problem))]
     public void A_disk_without_room_is_told(long free, string severity) => Expect(
         DiskRule.Check(Healthy.Disk(N3, d => d with { FreeBytes = free, TotalBytes = 1L << 33 })), Parsed(severity), N3,
-        "free at", "Free up space or enlarge the disk");
+        "free at", "or enlarge the disk");
 
     [Fact]
     public void A_write_ahead_log_that_a_reader_makes_grow_is_told() => Expect(

@@ -31,7 +31,7 @@ public sealed class QuotaTests
     {
         await using var node = await TestNode.StartAsync(overrides: "raft.max-state-bytes = 1000");
         Task<HttpResponseMessage> PutAsync(string key) =>
-            node.SendAsync(HttpMethod.Put, "/api/kv/large", new string('x', 1000), ("Idempotency-Key", key));
+            node.SendAsync(HttpMethod.Put, $"/api/kv/{key}", new string('x', 1000), ("Idempotency-Key", key));
 
         using var first = await PutAsync("first");
         using var again = await PutAsync("first");
@@ -39,6 +39,18 @@ public sealed class QuotaTests
 
         Assert.Equal((HttpStatusCode.OK, first.Headers.ETag), (again.StatusCode, again.Headers.ETag));
         Assert.Equal(HttpStatusCode.InsufficientStorage, other.StatusCode);
+    }
+
+    [Fact]
+    public async Task Over_the_quota_a_value_can_be_overwritten_by_one_that_is_no_longer()
+    {
+        await using var node = await TestNode.StartAsync(overrides: "raft.max-state-bytes = 1000");
+        await node.PutAsync("/api/kv/large", new string('x', 1000));
+
+        using var same = await node.SendAsync(HttpMethod.Put, "/api/kv/large", new string('y', 1000));
+        using var longer = await node.SendAsync(HttpMethod.Put, "/api/kv/large", new string('z', 1001));
+
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.InsufficientStorage), (same.StatusCode, longer.StatusCode));
     }
 
     [SmallDiskFact]

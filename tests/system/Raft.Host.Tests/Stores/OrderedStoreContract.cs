@@ -129,15 +129,17 @@ public abstract class OrderedStoreContract
     }
 
     [Fact]
-    public void Only_stores_that_are_neither_named_nor_open_are_deleted()
+    public void Only_a_store_that_is_closed_is_listed_and_can_be_deleted()
     {
         Folder.Create(1).Dispose();
         Folder.Create(2).Dispose();
-        using (Folder.Create(3)) Assert.False(Folder.DeleteAllBut(1));
+        using (Folder.Create(3))
+        {
+            Assert.Equal([1, 2], Folder.ClosedIds.Order());
+            Assert.Equal((true, false), (Folder.Delete(2), Folder.Delete(3)));
+        }
 
         Assert.Equal([true, false, true], [Exists(1), Exists(2), Exists(3)]);
-        Assert.True(Folder.DeleteAllBut(1));
-        Assert.Equal([true, false], [Exists(1), Exists(3)]);
     }
 
     private protected static byte[] KeyOf(string key) => RowKey.Encode(1, key);

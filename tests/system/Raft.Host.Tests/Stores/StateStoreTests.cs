@@ -88,6 +88,46 @@ public sealed class StateStoreTests : IDisposable
         await Eventually.TrueAsync(() => !HasBytes(file, bytes));
     }
 
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_start_with_an_empty_journal_keeps_the_store_for_the_journal_that_names_it()
+    {
+        await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
+        var aside = Directory.CreateDirectory(_data.File("aside")).FullName;
+        MoveFiles(_data.File("n1"), aside);
+
+        await using (await StartAloneAsync("auto"))
+        {
+            await CommandLine.WhenServedAsync("kv", "put", "other", ValueOf(9), "--node", Url);
+            await CommandLine.WhenServedAsync("snapshot", "--node", Url);
+            var doctor = await CommandLine.RunAsync([], ["doctor", "--node", Url]);
+            Assert.Contains("that no journal uses", doctor.Output, StringComparison.Ordinal);
+        }
+
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("wrong")).FullName);
+        MoveFiles(aside, _data.File("n1"));
+        await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_journal_from_before_the_store_does_not_replace_the_store_that_came_from_its_snapshot()
+    {
+        await using (await StartAloneAsync("off")) await FillAsync(Url, Url);
+        var old = Directory.CreateDirectory(_data.File("old")).FullName;
+        foreach (var file in Directory.GetFiles(_data.File("n1"))) File.Copy(file, Path.Combine(old, Path.GetFileName(file)));
+        await using (await StartAloneAsync("auto"))
+        {
+            await CommandLine.WhenServedAsync("kv", "put", "late", "write", "--node", Url);
+            await CommandLine.WhenServedAsync("snapshot", "--node", Url);
+        }
+
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("new")).FullName);
+        MoveFiles(old, _data.File("n1"));
+        await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1"), "--members", "n1", "--yes"], Alone("auto"));
+
+        await using (await StartAloneAsync("auto"))
+            Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", Url)).TrimEnd());
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task The_node_that_is_left_recovers_its_store_and_the_entries_after_it()
     {
@@ -104,6 +144,11 @@ public sealed class StateStoreTests : IDisposable
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         foreach (var url in cluster.Urls) await AssertWholeAsync(url);
         Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", cluster.Url(2))).TrimEnd());
+    }
+
+    private static void MoveFiles(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from)) File.Move(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
     /// <summary>If the old store came from the same snapshot, the new one has its id, and files with the same names.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 
@@ -11,8 +12,26 @@ internal static class WholeSnapshot
     public static ReadOnlyMemory<byte> Of(SessionTable sessions, IStateMachine machine)
     {
         var snapshot = new ArrayBufferWriter<byte>();
-        SnapshotFormat.WriteSessions(snapshot, sessions.State(), int.MaxValue);
+        JoinedCapture.Drain(CaptureOf(sessions), snapshot);
         machine.TakeSnapshot(snapshot);
         return snapshot.WrittenMemory;
     }
+
+    /// <summary>Restores the sessions, and leaves the bytes of the state.</summary>
+    public static void ReadSessions(SessionTable sessions, ref ReadOnlySequence<byte> snapshot)
+    {
+        for (var (isFirst, hasMore) = (true, true); hasMore; isFirst = false)
+        {
+            var part = SnapshotFormat.ReadSessions(ref snapshot)!;
+            sessions.Restore(part, isFirst);
+            hasMore = part.HasMore;
+        }
+    }
+
+    /// <summary>Captures what comes before the state.</summary>
+    public static IStateCapture CaptureOf(SessionTable sessions) => sessions.Sessions + sessions.Keys == 0
+        ? JoinedCapture.Of(SnapshotFormat.RecordOf(sessions.Head()))
+        : new JoinedCapture(
+            JoinedCapture.Of(SnapshotFormat.Opening(sessions.Head())), sessions.Capture(),
+            JoinedCapture.Of(SnapshotFormat.Closing(sessions.Head())));
 }

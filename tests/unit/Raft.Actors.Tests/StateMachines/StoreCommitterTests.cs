@@ -4,7 +4,6 @@ using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
-using Raft.Actors.Stores;
 using Raft.Actors.Tables;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
@@ -14,13 +13,16 @@ namespace Raft.Actors.Tests.StateMachines;
 /// <summary>A committer with plenty of memory, whose node is the test.</summary>
 public sealed class StoreCommitterTests : PatientTestKit
 {
-    private const int LongTail = 10_000;
+    private const int LongTail = EmptyStore.LongTail;
 
     private readonly IActorRef _machine;
 
     public StoreCommitterTests()
-        : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"") =>
+        : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
+    {
+        IgnoreMessages(message => message is StoreRoomMeasured);
         _machine = ActorOfAsTestActorRef<Machine>(Props.Create<Machine>(), TestActor);
+    }
 
     [Fact]
     public void Changes_are_committed_as_soon_as_a_start_would_take_long_to_apply_them()
@@ -59,7 +61,7 @@ public sealed class StoreCommitterTests : PatientTestKit
         TestActor.Tell("mark");
         var wanted = ExpectMsg<CommitWanted>();
         ExpectMsg("mark");
-        wanted.Answer(true);
+        wanted.Answer(new ClusterId("c"));
         Assert.Equal(index, ExpectMsg<StoreCommitted>().Record.Index);
     }
 
@@ -71,9 +73,9 @@ public sealed class StoreCommitterTests : PatientTestKit
             var (tables, index) = (new StateTables(), 0L);
             var rows = tables.Add(1, new RowFormat<int>(static (_, _, _) => { }, static _ => 0, static size => size));
             var state = new StoredState(tables, rows.Capture, _ => { }, _ => { });
-            var committer = new StoreCommitter(state, new StoreSetup(new Folder(), FirstId: 1, AfterBytes: 1), Context)
+            var committer = new StoreCommitter(state, new StoreSetup(new EmptyStore(), FirstId: 1, AfterBytes: 1), Context)
             {
-                Sessions = () => new SessionsState(TimeSpan.Zero, SessionLimits.Default, [], []),
+                Sessions = _ => new SessionsState(TimeSpan.Zero, SessionLimits.Default, [], []),
                 Ended = () => { },
             };
             Receive<StoreTurn>(turn => turn.Run());
@@ -82,60 +84,6 @@ public sealed class StoreCommitterTests : PatientTestKit
                 rows.Set(RowKey.Of(++index), size);
                 committer.OnApplied(new LogPoint(new LogIndex(index), new Term(1), TimeSpan.Zero));
             });
-        }
-    }
-
-    /// <summary>A folder, and its one store, which drops what it gets.</summary>
-    private sealed class Folder : IStoreFolder, IOrderedStore, IStoreView
-    {
-        public bool IsDurable => true;
-
-        public string? WhyUnusable => null;
-
-        public long BufferBytes => long.MaxValue;
-
-        public long TailBytes => LongTail;
-
-        public (long Total, long Free) Space => (long.MaxValue, long.MaxValue);
-
-        public DiskBudget.Share Budget { get; } = new(new DiskBudget());
-
-        public TimeSpan ScrubPause => TimeSpan.FromDays(1);
-
-        public long Id => 1;
-
-        public bool HasOldViews => false;
-
-        public IDisposable Join() => this;
-
-        public IOrderedStore Create(long id) => this;
-
-        public IOrderedStore? Open(long id) => null;
-
-        public bool DeleteAllBut(params IReadOnlyCollection<long> ids) => true;
-
-        public void Run(Action work, Action<Exception?> then)
-        {
-            work();
-            then(null);
-        }
-
-        public IStoreView OpenView() => this;
-
-        public byte[]? Get(byte[] key) => null;
-
-        public StorePage Scan(StoreScan scan) => new([], Rest: null);
-
-        public void Commit(IEnumerable<StoreChange> changes)
-        {
-        }
-
-        public void Reclaim() => throw new NotSupportedException();
-
-        public void MarkDamaged(string why) => throw new NotSupportedException();
-
-        public void Dispose()
-        {
         }
     }
 }

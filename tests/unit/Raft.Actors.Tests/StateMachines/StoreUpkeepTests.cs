@@ -10,19 +10,35 @@ namespace Raft.Actors.Tests.StateMachines;
 
 public sealed class StoreUpkeepTests : PatientTestKit
 {
-    private readonly CountingStore _store = new();
+    private readonly EmptyStore _store = new();
+    private readonly StoreRoom _room;
     private readonly StoreUpkeep _upkeep;
 
     public StoreUpkeepTests()
-        : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"") =>
-        _upkeep = new StoreUpkeep(_store, new StoreTurns(TestActor, Sys.Scheduler, RunAtOnce), scrubPause: TimeSpan.FromDays(1));
+        : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
+    {
+        _room = new StoreRoom(_store, _store);
+        _upkeep = new StoreUpkeep(_store, _room, new StoreTurns(TestActor, Sys.Scheduler, RunAtOnce), TimeSpan.FromDays(1));
+    }
 
     [Theory]
     [InlineData(250, 0)]
     [InlineData(251, 1)]
     public void Space_is_reclaimed_once_the_deleted_rows_exceed_a_quarter_of_the_others(long deleted, int reclaims)
     {
-        _upkeep.OnCommitted(new StoreCommit { RowBytes = 1000, DeletedBytes = deleted }, reclaimed: 0);
+        Commit(deleted);
+
+        Assert.Equal(reclaims, _store.Reclaims);
+    }
+
+    [Theory]
+    [InlineData(5000, 0)]
+    [InlineData(1050, 1)]
+    public void Overwritten_rows_are_left_to_the_engine_unless_the_disk_is_tight(long free, int reclaims)
+    {
+        (_store.Bytes, _store.Space) = (1200, (10_000, free));
+
+        Commit(deleted: 0);
 
         Assert.Equal(reclaims, _store.Reclaims);
     }
@@ -31,7 +47,7 @@ public sealed class StoreUpkeepTests : PatientTestKit
     public void Reclaiming_waits_for_a_backup_that_reads_the_deleted_rows_and_then_needs_no_further_commit()
     {
         _store.HasOldViews = true;
-        _upkeep.OnCommitted(new StoreCommit { RowBytes = 1000, DeletedBytes = 9000 }, reclaimed: 0);
+        Commit(deleted: 9000);
         TakeTurnAfterASecond();
         Assert.Equal((0, 0), (_store.Reclaims, _upkeep.Reclaimed));
 
@@ -42,40 +58,43 @@ public sealed class StoreUpkeepTests : PatientTestKit
         Assert.Equal((1, 9000), (_store.Reclaims, _upkeep.Reclaimed));
     }
 
-    private static void RunAtOnce(Action work, Action<Exception?> then)
+    [Fact]
+    public void A_merge_that_has_failed_is_not_booked_as_done_and_is_tried_again()
     {
-        work();
-        then(null);
+        _store.Failure = new UnfinishedMergeException();
+        Commit(deleted: 9000);
+        ExpectMsg<StoreTurn>().Run();
+        Assert.Equal((1, 0), (_store.Reclaims, _upkeep.Reclaimed));
+
+        _store.Failure = null;
+        TakeTurnAfterASecond();
+        ExpectMsg<StoreTurn>().Run();
+
+        Assert.Equal((2, 9000), (_store.Reclaims, _upkeep.Reclaimed));
     }
+
+    [Fact]
+    public void Small_files_are_merged_although_nothing_was_deleted()
+    {
+        _store.IsFragmented = true;
+
+        Commit(deleted: 0);
+
+        Assert.Equal((false, 0), (_store.IsFragmented, _store.Reclaims));
+    }
+
+    private void Commit(long deleted)
+    {
+        _room.Record = new StoreCommit { RowBytes = 1000, DeletedBytes = deleted };
+        _room.Measure(buffered: 0);
+        _upkeep.OnCommitted(reclaimed: 0);
+    }
+
+    private static void RunAtOnce(Action work, Action<Exception?> then) => then(Record.Exception(work));
 
     private void TakeTurnAfterASecond()
     {
         ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
         ExpectMsg<StoreTurn>().Run();
-    }
-
-    private sealed class CountingStore : IOrderedStore
-    {
-        public long Id => 1;
-
-        public bool HasOldViews { get; set; }
-
-        public int Reclaims { get; private set; }
-
-        public void Reclaim() => Reclaims++;
-
-        public byte[]? Get(byte[] key) => throw new NotSupportedException();
-
-        public StorePage Scan(StoreScan scan) => throw new NotSupportedException();
-
-        public IStoreView OpenView() => throw new NotSupportedException();
-
-        public void Commit(IEnumerable<StoreChange> changes) => throw new NotSupportedException();
-
-        public void MarkDamaged(string why) => throw new NotSupportedException();
-
-        public void Dispose()
-        {
-        }
     }
 }

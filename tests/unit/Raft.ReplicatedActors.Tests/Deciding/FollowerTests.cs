@@ -1,4 +1,5 @@
 using Akka.Event;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;

@@ -1,6 +1,7 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;

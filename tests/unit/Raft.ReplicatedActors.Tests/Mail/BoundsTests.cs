@@ -1,4 +1,5 @@
 using Raft.Actors.Clients;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Machine;
@@ -76,11 +77,15 @@ public sealed class BoundsTests : ClerkTests
     public void An_inbox_is_limited_by_its_bytes_too()
     {
         var content = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(new byte[Inbox.MaxBytes / 2]);
-        var half = Inbox.Empty.Append(new InboxMessage { Lane = "ann", Call = content });
-        var full = half.Append(new InboxMessage { Lane = "bob", Call = content });
+        var rows = new InboxRows(new StateTables());
+        bool HasRoomIn(string lane) => new Inbox(rows, "eve", rows.SizeOf("eve")).HasRoomIn(lane);
 
-        Assert.Equal((false, true, false), (half.HasRoomIn("ann"), half.HasRoomIn("bob"), full.HasRoomIn("cid")));
-        Assert.True(full.ReplaceFirst("ann", message: null).HasRoomIn("cid"));
+        rows.Append("eve", new InboxMessage { Lane = "ann", Call = content });
+        Assert.Equal((false, true), (HasRoomIn("ann"), HasRoomIn("bob")));
+        rows.Append("eve", new InboxMessage { Lane = "bob", Call = content });
+        Assert.False(HasRoomIn("cid"));
+        rows.ReplaceFirst("eve", "ann", message: null);
+        Assert.True(HasRoomIn("cid"));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.Effects;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;

@@ -21,12 +21,40 @@ public sealed class SlotMoverTests
         Assert.Equal((3, TimeSpan.FromSeconds(50) + SlotMover.Interval + SlotMover.LopsidedFor), (set.Count, now));
     }
 
+    [Fact]
+    public async Task A_further_process_splits_a_group_only_once_it_has_stayed()
+    {
+        var (now, wait) = (TimeSpan.Zero, TimeSpan.FromMinutes(30));
+        var set = new OneGroup(() => false) { CountProcesses = () => now == TimeSpan.FromMinutes(20) ? 3 : 4 };
+        var time = new SlotRetryOptions(TimeSpan.Zero, () => now, (pause, _) => Task.FromResult(now += pause));
+        var mover = new SlotMover(set, new MoveSteps(1, set.ClientOf), maxGroups: 8, time) { SplitAfter = wait };
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => mover.RunAsync(default));
+
+        Assert.Equal((4, TimeSpan.FromMinutes(20) + SlotMover.Interval + wait), (set.Count, now));
+    }
+
+    [Fact]
+    public async Task A_load_adds_no_group_for_a_process_that_may_be_passing()
+    {
+        var now = TimeSpan.Zero;
+        var set = new OneGroup(() => true) { CountProcesses = () => 4 };
+        var time = new SlotRetryOptions(TimeSpan.Zero, () => now, (pause, _) => Task.FromResult(now += pause));
+        var mover = new SlotMover(set, new MoveSteps(1, set.ClientOf), maxGroups: 8, time) { SplitAfter = TimeSpan.FromHours(1) };
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => mover.RunAsync(default));
+
+        Assert.Equal(3, set.Count);
+    }
+
     /// <summary>It ends the mover as soon as it is to grow.</summary>
     private sealed class OneGroup(Func<bool> isLopsided) : IGroupSet
     {
         public int Count { get; private set; } = 1;
 
-        public int Processes => 3;
+        public Func<int> CountProcesses { get; init; } = () => 3;
+
+        public int Processes => CountProcesses();
 
         public SetLoad Load => new(Replicas: 3, Bytes: 0, isLopsided());
 

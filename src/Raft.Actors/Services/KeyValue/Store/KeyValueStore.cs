@@ -164,9 +164,12 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
     }
 
-    /// <summary>Only the overwriting of a key is weighed, so that a full store can still be changed, and shrunk that way.</summary>
+    /// <summary>
+    /// Only the overwriting of a key is weighed, so that a full store can still be changed, and shrunk that way.
+    /// </summary>
     private long GrowthOf(ReadOnlyMemory<byte> command) =>
-        TryParse(Command.Parser, command, out var parsed) && parsed.Put is { } put && _keys.Find(put.Key) is { Exists: true } former
+        TryParse(Command.Parser, command, out var parsed) && parsed.Put is { } put
+            && _keys.Find(put.Key) is { Exists: true } former
             ? put.Value.Length - former.Bytes.Length
             : command.Length + 1;
 

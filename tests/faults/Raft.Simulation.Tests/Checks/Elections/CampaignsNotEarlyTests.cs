@@ -51,6 +51,7 @@ public sealed class CampaignsNotEarlyTests
     [Fact]
     public void A_node_that_has_just_taken_entries_contradicts_it()
     {
+        _run.Follow(1, term: 0, leader: 2);
         _run.At(300);
         _run.Append(1, CheckedRun.Entries(1));
         _run.At(350);

@@ -32,7 +32,7 @@ public sealed class NodeSnapshotsTests
         () => _asked++,
         new SnapshotTurn(_turns, new RecordingRef("node"), new FixedRandom(0)),
         new RecordingRef("node"),
-        new ReplicaStore(Settings, folder: null));
+        new ReplicaStore(Settings, state: null!, folder: null, Akka.Event.NoLogger.Instance));
 
     [Fact]
     public void One_snapshot_is_taken_for_all_requests_meanwhile()

@@ -31,7 +31,7 @@ public sealed class StateMachineLinkTests
         var recovery = new RecoveryLog(new NodeId("n1"), NoLogger.Instance, () => TimeSpan.Zero);
         var link = new StateMachineLink(
             TestSettings.With(""), telemetry, journal, () => new TextMachine(), recovery, new ChangeLog(maxBytes: 1),
-            new TestGuards().Integrity, new ReplicaStore(TestSettings.With(""), folder: null));
+            new TestGuards().Integrity, new ReplicaStore(TestSettings.With(""), state: null!, folder: null, NoLogger.Instance));
 
         link.Reapply(new LogIndex(1), new LogIndex(3), _ => new Term(1), _ => { });
         link.OnApplied(new EntriesApplied(new LogIndex(2)));

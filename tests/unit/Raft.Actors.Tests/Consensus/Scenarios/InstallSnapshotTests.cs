@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Raft.Actors.Events;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.Storage;

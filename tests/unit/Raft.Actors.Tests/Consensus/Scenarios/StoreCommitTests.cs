@@ -19,7 +19,7 @@ public sealed class StoreCommitTests : RaftScenario
         var answers = new List<(long Index, bool IsAllowed)>();
 
         foreach (var index in (long[])[1, 2])
-            Tell(new CommitWanted(new LogIndex(index), isAllowed => answers.Add((index, isAllowed))), ActorRefs.Nobody);
+            Tell(new CommitWanted(new LogIndex(index), cluster => answers.Add((index, cluster is not null))), ActorRefs.Nobody);
         Settle();
 
         Assert.Equal([(1, true), (2, false)], answers.Order());

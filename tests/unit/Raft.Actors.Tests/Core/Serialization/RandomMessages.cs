@@ -31,7 +31,8 @@ internal static class RandomMessages
     private static readonly Type[] Replies =
         [.. typeof(ClientReply).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(ClientReply)))];
 
-    private static readonly Type[] Rpcs = [.. typeof(RaftRpc).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(RaftRpc)))];
+    private static readonly Type[] Rpcs =
+        [.. typeof(RaftRpc).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(RaftRpc)) && !t.IsAbstract)];
 
     public static Gen<object> Of(Type type) =>
         type == typeof(GetStatus) ? Gen.Const<object>(GetStatus.Instance)

@@ -6,6 +6,30 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts the samples of lending a state, and of naming a recovery's successor, before the earlier ones.</summary>
+    private static object[] WithLending(IReadOnlyList<object> earlier)
+    {
+        T First<T>() => earlier.OfType<T>().First();
+        var (append, part, successor) = (First<AppendEntries>(), First<InstallSnapshot>(), new ClusterId("c-2"));
+        var formed = First<ClusterFormed>() with { Successor = successor };
+        RaftRpc Sent(RaftRpc rpc) => rpc with { Journal = append.Journal };
+        return
+        [
+            Sent(new RequestState(Cluster, N2, Term7, part.Last, part.Last with { Index = new(310) }, new LogIndex(305))),
+            Sent(new RequestCommitted(Cluster, N1, Term7, new LogIndex(290))),
+            Sent(new EntriesLent(append)),
+            Sent(new StateLent(new Term(9), part)),
+            new ClusterRecovers(successor, ["n1=127.0.0.1:4053"]),
+            new SuccessorNamed(successor),
+            formed,
+            First<ReadmissionSought>() with { Formed = formed },
+            First<SnapshotSaved>() with { Formed = formed },
+            First<NodeStatus>() with { StoreAhead = Last, Successor = successor, WhyNoCampaign = "it has lost its state" },
+            First<NodeDiagnostics>() with { Stores = new("no library", Unused: 2, UnusedBytes: 300, "/data/a") },
+            .. earlier,
+        ];
+    }
+
     /// <summary>Puts the samples of a node with a state store before the earlier ones.</summary>
     private static object[] WithStores(IReadOnlyList<object> earlier)
     {

@@ -10,11 +10,10 @@ public sealed class DiskBudgetTests
     private readonly DiskBudget _budget = new();
 
     [Theory]
-    [InlineData(2, 1)]
-    [InlineData(16, 8)]
+    [InlineData(3, 1)]
     [InlineData(24, 8)]
     [InlineData(3000, 1000)]
-    public void A_sole_state_gets_half_of_a_small_disk_and_a_third_of_a_large_one(long disk, long quota)
+    public void A_sole_state_gets_a_third_of_its_disk(long disk, long quota)
     {
         _budget.ShareOf("a").Report(GiB);
 

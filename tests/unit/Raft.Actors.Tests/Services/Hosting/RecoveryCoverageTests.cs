@@ -2,6 +2,7 @@ using System.Buffers;
 using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
@@ -82,7 +83,7 @@ public sealed class RecoveryCoverageTests
         static CatalogEntry Group(string name, long created, string voter) =>
             new(name, "store", created, [], [voter, CatalogEntry.FormedMark]) { Placement = new([voter]) };
         var (bytes, last) = (new ArrayBufferWriter<byte>(), LogPoint.Zero with { Index = new(9), Term = new(1) });
-        SnapshotFormat.WriteSessions(bytes, new SessionTable(_ => default).State(), bytes: 1000);
+        SnapshotRecords.Write(bytes, SnapshotFormat.RecordOf(new SessionTable(_ => default).Head()));
         CatalogCodec.Json.Write(bytes, new CatalogPage([Group("a", 1, "n1"), Group("b", 2, voterOfB)]));
         return
         [

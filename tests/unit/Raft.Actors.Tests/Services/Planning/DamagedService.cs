@@ -166,6 +166,15 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
 
     public Task<bool> HasJournalAsync(CatalogEntry entry) => throw new NotSupportedException();
 
+    public Task<ClusterId?> ClusterOfJournalAsync(CatalogEntry entry) =>
+        Task.FromResult((_nodes.GetValueOrDefault((entry.Id, Settings.NodeId.Value)) as NodeStatus)?.ClusterId);
+
+    public void Learn(RaftMember process)
+    {
+    }
+
+    public void Tell(NodeId process, ClusterRecovers news) => Steps.Add($"tell {process}");
+
     public void Dispose()
     {
     }

@@ -82,6 +82,51 @@ public sealed class GroupRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_recovery_waits_for_the_newest_log_to_borrow_a_state()
+    {
+        _service.Put(Replica("n2", voters: 5, index: 12) with { HasLostState = true });
+        await IsRefusedAsync("n2 has the newest log of group g, and is getting the state");
+    }
+
+    [Fact]
+    public async Task The_plan_names_a_newer_log_that_no_state_continues()
+    {
+        _service.Put(Replica("n2", voters: 5, index: 30) with { HasLostState = true, FirstLogIndex = new(20) });
+
+        var group = Assert.Single((await PlanAsync()).Groups);
+
+        Assert.Equal((N1, 10, N2), (group.Survivor, group.LastIndex.Value, group.NewerLogAt));
+    }
+
+    [Fact]
+    public void A_recovery_of_the_system_group_supersedes_one_whose_survivor_is_lost_too()
+    {
+        var earlier = Old.SuccessorAt(N2);
+
+        var choice = RecoveryChoice.Of(null, Old, [Replica("n1", voters: 5) with { Successor = earlier }]);
+
+        Assert.True(choice!.Cluster.Supersedes(earlier));
+    }
+
+    [Fact]
+    public async Task A_process_with_a_leader_of_its_own_joins_the_recovered_side_once_it_is_told()
+    {
+        var later = Old.SuccessorAt(N2);
+        _service.Put(Leader("n1", Old) with { GroupId = Settings.Group });
+        _service.Put(Leader("n2", later) with { GroupId = Settings.Group });
+        var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync(), _service);
+        _service.HasEnded = false;
+        await recovery.RunAsync();
+        Assert.Empty(_service.Steps);
+
+        recovery.OnNews(new ClusterRecovers(later, ["n2=localhost:1"]));
+        _service.HasEnded = false;
+        await recovery.RunAsync();
+
+        Assert.Equal(["rejoin"], _service.Steps);
+    }
+
+    [Fact]
     public async Task A_process_that_answers_is_not_lost() => await IsRefusedAsync("n2 is named as lost", "n2,n3,n4,n5");
 
     [Fact]

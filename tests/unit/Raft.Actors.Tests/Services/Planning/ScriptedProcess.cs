@@ -25,6 +25,8 @@ internal sealed class ScriptedProcess : IPlacedProcess, IRaftClient
 
     public bool IsDeposed { get; init; }
 
+    public ClusterId ClusterOfJournal { get; init; } = new("c");
+
     /// <summary>Whether the leader of the system group knows of a move back to this process.</summary>
     public bool Returns { get; init; }
 
@@ -120,6 +122,12 @@ internal sealed class ScriptedProcess : IPlacedProcess, IRaftClient
     public TimeSpan? MissedSince(NodeId node) => null;
 
     public Task<bool> HasJournalAsync(CatalogEntry entry) => throw new NotSupportedException();
+
+    public Task<ClusterId?> ClusterOfJournalAsync(CatalogEntry entry) => Task.FromResult<ClusterId?>(ClusterOfJournal);
+
+    public void Learn(RaftMember process) => throw new NotSupportedException();
+
+    public void Tell(NodeId process, ClusterRecovers news) => throw new NotSupportedException();
 
     public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult(
         IsSilent && node == Settings.NodeId ? null : ReportOf(node));

@@ -1,7 +1,9 @@
 using System.Buffers;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.Actors.Tests.Integrity;
@@ -21,10 +23,10 @@ public sealed class SkippedReplyTests
         Assert.Equal(refusal, table.Apply(entry));
 
         var snapshot = new ArrayBufferWriter<byte>();
-        SnapshotFormat.WriteSessions(snapshot, table.State(), int.MaxValue);
+        JoinedCapture.Drain(WholeSnapshot.CaptureOf(table), snapshot);
         var bytes = new ReadOnlySequence<byte>(snapshot.WrittenMemory);
         var restored = new SessionTable(Explode);
-        restored.Restore(SnapshotFormat.ReadSessions(ref bytes)!, isFirst: true);
+        WholeSnapshot.ReadSessions(restored, ref bytes);
 
         Assert.Equal(refusal, restored.Apply(entry with { Index = new LogIndex(2) }));
     }

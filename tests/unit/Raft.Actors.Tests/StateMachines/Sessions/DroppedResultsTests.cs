@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
@@ -79,7 +80,7 @@ public sealed class DroppedResultsTests
         var restored = new SessionTable(machine.Apply);
         var bytes = new ReadOnlySequence<byte>(WholeSnapshot.Of(table, machine));
 
-        restored.Restore(SnapshotFormat.ReadSessions(ref bytes)!, isFirst: true);
+        WholeSnapshot.ReadSessions(restored, ref bytes);
 
         Assert.Equal(table.ResultBytes, restored.ResultBytes);
         IsLost(restored.Apply(Command(4, sequence: 1)), index: 2);

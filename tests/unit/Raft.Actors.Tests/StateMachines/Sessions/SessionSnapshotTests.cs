@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
@@ -94,8 +95,8 @@ public sealed class SessionSnapshotTests
     public void Many_sessions_are_written_and_read_in_parts()
     {
         _table.Apply(Command(5, seconds: 4, "d", new KeyedCommand(new IdempotencyKey("k"))));
-        var state = WholeState.CaptureOf(_machine);
-        var writing = new SnapshotWriting(capture: 1, new LogIndex(5), _table.State(), state, partBytes: 1);
+        var state = new JoinedCapture(WholeSnapshot.CaptureOf(_table), WholeState.CaptureOf(_machine));
+        var writing = new SnapshotWriting(capture: 1, new LogIndex(5), state, partBytes: 1);
         var machine = new TextMachine();
         var table = new SessionTable(machine.Apply);
         var reading = new SnapshotReading(table.Restore, machine);
@@ -132,7 +133,7 @@ public sealed class SessionSnapshotTests
         var machine = new TextMachine();
         var table = new SessionTable(machine.Apply);
         table.Apply(Opens(1, seconds: 1));
-        table.Restore(SnapshotFormat.ReadSessions(ref bytes)!, isFirst: true);
+        WholeSnapshot.ReadSessions(table, ref bytes);
         machine.Restore(bytes);
         return (table, machine);
     }

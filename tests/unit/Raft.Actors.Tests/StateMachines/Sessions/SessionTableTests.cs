@@ -1,5 +1,6 @@
 using System.Text;
 using CsCheck;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Xunit;

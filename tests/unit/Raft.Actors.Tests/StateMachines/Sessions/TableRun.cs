@@ -1,4 +1,5 @@
 using System.Text;
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Xunit;

@@ -1,14 +1,15 @@
 using System.Runtime.InteropServices;
+using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 
-namespace Raft.Actors.Effects;
+namespace Raft.Actors.GroupStates;
 
 /// <summary>
 /// The effects of applied commands that are not known to be delivered, ordered by their time and then by the log. All nodes have
 /// the same ones, so a new leader goes on where the last one ended. Each is a row, so they need not fit into memory.
 /// </summary>
-internal sealed class Outbox
+internal sealed class Outbox : IOutbox
 {
     /// <summary>About what an effect takes besides its payload.</summary>
     private const int Overhead = 256;
@@ -145,7 +146,8 @@ internal sealed class Outbox
     public IStateCapture Capture() => _effects.Capture();
 
     public void Summarize(Totals totals) =>
-        (totals["effects"], totals["effect bytes"], totals["added"], totals["last due"]) = (Count, _bytes, _added, _last.Due.Ticks);
+        (totals["effects"], totals["effect bytes"], totals["added"], totals["last due"]) =
+            (Count, _bytes, _added, _last.Due.Ticks);
 
     public void Resume(Totals totals) => (Count, _bytes, _added, _last) =
         ((int)totals["effects"], totals["effect bytes"], totals["added"], (new TimeSpan(totals["last due"]), IsExact: false));

@@ -2,7 +2,7 @@ using System.Buffers;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 
-namespace Raft.Actors.Sessions;
+namespace Raft.Actors.GroupStates;
 
 /// <summary>A value with its key, and the log time of its last use.</summary>
 internal readonly record struct Used<TKey, TValue>(TKey Key, TValue Value, TimeSpan UsedAt);
@@ -163,7 +163,8 @@ internal sealed class RecentlyUsed<TKey, TValue>(StateTables tables, UsedFormat<
         (totals[$"rows {format.Table}"], totals[$"last {format.Table}"]) = (_rowCount, _lastNumber);
     }
 
-    public void Resume(Totals totals) => (_rowCount, _lastNumber) = ((int)totals[$"rows {format.Table}"], totals[$"last {format.Table}"]);
+    public void Resume(Totals totals) =>
+        (_rowCount, _lastNumber) = ((int)totals[$"rows {format.Table}"], totals[$"last {format.Table}"]);
 
     private (string Key, Used<TKey, TValue> Value)? FindRow(TKey key) =>
         _rowCount > 0 && _numbers.Find(format.KeyOf(key)) is { } number && RowKey.Of(number) is var row

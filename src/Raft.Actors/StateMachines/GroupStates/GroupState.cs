@@ -1,10 +1,11 @@
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 using Raft.Actors.Watching;
 
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.GroupStates;
 
 /// <summary>
 /// The replicated state of a group: the user's state machine, the sessions of clients, and the effects that are not known to be

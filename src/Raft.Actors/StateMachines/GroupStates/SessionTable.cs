@@ -1,8 +1,9 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 
-namespace Raft.Actors.Sessions;
+namespace Raft.Actors.GroupStates;
 
 /// <summary>
 /// Applies a command that is sent again only once (dissertation §6.3). It is part of the replicated state: it depends only on the
