@@ -52,6 +52,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// <summary>Whether a fault may have left the journal without the state store that it names.</summary>
     public bool HasHarmedStore { get; internal set; }
 
+    /// <summary>Whether the node has got its state back in its latest step.</summary>
+    public bool IsJustRefilled { get; internal set; }
+
     /// <summary>Whether another node's loss of data could be one too many.</summary>
     public bool IsImpaired => HasLostData || HasHarmedStore;
 

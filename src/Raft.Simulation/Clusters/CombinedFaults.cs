@@ -67,7 +67,9 @@ internal sealed class CombinedFaults(SimulatedGroup group)
         var kept = choice?.Last.Index ?? LogIndex.Zero;
         if (!Rule.Holds(kept >= reachable && (kept >= held || choice is not { Newer: null })))
             Fail($"the remaining disks have the committed entries up to {held}", $"a recovery keeps {kept}, and does not say so");
-        if (choice is not null && data.WithState.Contains(group.NodeOf(choice.Survivor.NodeId))) Continue(choice);
+
+        // Damage that the survivor has yet to find would end the recovery, and the operator would plan again.
+        if (choice is not null && !group.NodeOf(choice.Survivor.NodeId).View.HasHarmedStore) Continue(choice);
     }
 
     private static bool Serves(SimulatedNode node) => node.View.State is { IsRunning: true, Role: RaftRole.Leader } state

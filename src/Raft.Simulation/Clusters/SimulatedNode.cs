@@ -123,7 +123,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     public void Observe()
     {
         if (Node is not { IsRecoveryFinished: true, TakesPart: true } node) return;
-        View.HasLostState = node.HasLostState;
+        (View.IsJustRefilled, View.HasLostState) = (View.HasLostState && !node.HasLostState, node.HasLostState);
         if (node.ArrivingStore != 0 && node.ArrivingStore != View.Disk.Store) View.ArrivingStores.Add(node.ArrivingStore);
         if (node.HasLostState) (View.HeldBackAt, View.MayAvoidLeading) = (Group.Loop.Now, true);
         var before = View.State;

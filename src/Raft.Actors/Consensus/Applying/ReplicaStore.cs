@@ -37,8 +37,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>
     /// The stores that came from the journal's snapshot and have outrun the journal. No new store may replace them.
     /// </summary>
-    private readonly HashSet<long> _spared = [];
-    private StoreTurns? _turns;
+    private readonly HashSet<long> _spared = [];    private StoreTurns? _turns;
 
     /// <summary>The store with the state, or with the first part of the snapshot that is being restored.</summary>
     private IOrderedStore? _current;
@@ -48,6 +47,9 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
 
     /// <summary>The last entry of that snapshot.</summary>
     private LogIndex _saved;
+
+    /// <summary>The newest entry that both a store and the journal had at the start, which shows that it is committed.</summary>
+    private LogIndex _replayed;
     private bool _hasWritten;
     private string? _whyDiscarded;
 
@@ -139,10 +141,10 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>Looks for a store that shows the journal to be an old copy, although the journal does not name it.</summary>
     public void FindAhead()
     {
-        foreach (var id in folder?.ClosedIds.Where(id => id != _named) ?? [])
+        foreach (var id in folder?.ClosedIds ?? [])
         {
-            if (_cleanup!.RecordOf(id) is { RestoredBytes: 0 } record && record.Cluster == state.Cluster.Value)
-                NoteIfAhead(id, record);
+            if (_cleanup!.RecordOf(id) is not { RestoredBytes: 0 } record || record.Cluster != state.Cluster.Value) continue;
+            if (!NoteIfAhead(id, record)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
         }
     }
 
@@ -325,7 +327,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private string? WhySuperseded(StoreCommit record)
     {
         var last = record.LastEntry();
-        var isOnDisk = last.Index <= state.CommittedOnDisk || !folder!.IsDurable;
+        var isOnDisk = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed);
         var isInJournal = last.Index <= _saved || (isOnDisk && state.Log.Contains(last.Index, last.Term));
         return state.Members.IsFormed && record.Cluster == state.Cluster.Value && Loss is null && isInJournal
             ? $"it ends with entry {last.Index}, which the node has without it"

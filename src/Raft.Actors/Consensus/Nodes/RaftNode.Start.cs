@@ -89,8 +89,8 @@ internal sealed partial class RaftNode
     /// <summary>Restores the state machine from its store or the snapshot; the entries in those are committed.</summary>
     private void RestoreRecovered()
     {
-        if (_members.IsFormed) _machine.Store.FindAhead();
         var opened = _replay.Snapshot is null ? null : _machine.Store.Open(_replay.Snapshot);
+        if (_members.IsFormed) _machine.Store.FindAhead();
         if (_state.DueRecovery is not null && _machine.Store.Ahead is { Last: var last })
         {
             _handlers.NewCluster.ContinueFromStore(last);

@@ -73,6 +73,8 @@ internal sealed class GroupState
             foreach (var delivered in EffectIds.Decode(entry.Command)) _outbox.Remove(delivered);
         }
 
+        // The change log outlives a node that has failed in the middle of an entry.
+        _changes.Published.Clear();
         (HasReachedMachine, _isVoid) = (false, false);
         return _sessions.Apply(entry);
     }

@@ -91,7 +91,9 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
     /// <summary>
     /// A leader's snapshot replaces the log once it is on disk, whether or not the leader is heard at that moment.
     /// </summary>
-    private static bool IsInstallation(NodeChange change) =>
+    private static bool IsInstallation(NodeChange change) => change.Node.IsJustRefilled || IsLogReplaced(change);
+
+    private static bool IsLogReplaced(NodeChange change) =>
         change.FirstChanged is not null && change.After.StartIndex > change.Before.StartIndex;
 
     private static bool Voted(NodeChange change) =>

@@ -140,8 +140,9 @@ public sealed class HandoffTests
     /// <returns>What the target emits.</returns>
     private IReadOnlyList<Effect> Move(params Effect[] undelivered)
     {
-        var context = new CommandContext(new LogIndex(1)) { Outbox = new Outbox() };
-        context.Outbox.Restore(undelivered, isFirst: true);
+        var outbox = new Outbox();
+        outbox.Restore(undelivered, isFirst: true);
+        var context = new CommandContext(new LogIndex(1)) { Outbox = outbox };
         var detached = new DetachedSlots { Move = new SlotMove { Slots = Moved, Target = 1 }, Keys = { Key }, Slots = { 5 } };
         new MoveApplier(_source).Detach(context, detached);
         var part =
