@@ -1,5 +1,4 @@
 using Raft.Actors.Deciding;
-using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;

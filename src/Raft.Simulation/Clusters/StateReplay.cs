@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Raft.Actors.Effects;
 using Raft.Actors.Execution;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;

@@ -1,7 +1,6 @@
 using Raft.Actors.Events;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 

@@ -11,7 +11,7 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
 
     public const int MaxBytes = 64 << 20;
 
-    /// <summary>Of more lanes than this the smaller half is forgotten. Those are far from the limits, and count anew.</summary>
+    /// <summary>Of more lanes than this the smaller half is forgotten. Those count anew, so their sizes are too low.</summary>
     private const int MaxLanes = 8192;
 
     private readonly LargestUse<string> _longest = new(LimitNames.LaneMessages, MaxCount);

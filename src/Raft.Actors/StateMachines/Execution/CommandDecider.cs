@@ -105,7 +105,7 @@ internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, Ra
 
     /// <summary>Any thread may ask, also before the actor has started.</summary>
     public IEnumerable<LimitUse> ReadLimits() =>
-        [_queries.Limit, .. _state?.Outbox.Sizes?.ReadLimits(settings.MaxStateBytes) ?? []];
+        [_queries.Limit, .. _state?.Outbox.Sizes?.ReadLimits(_term?.MaxOutboxBytes ?? settings.MaxStateBytes) ?? []];
 
     private void EndTerm()
     {

@@ -1,5 +1,4 @@
 using Raft.Actors.Doctor;
-using Raft.Actors.Protocol;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Raft.Actors.GroupStates;
-using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Tests.Fixtures;

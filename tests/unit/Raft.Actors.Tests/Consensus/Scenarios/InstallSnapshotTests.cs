@@ -2,7 +2,6 @@ using System.IO.Hashing;
 using Raft.Actors.Events;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
 using Raft.Actors.Storage;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;

@@ -5,7 +5,6 @@ using Raft.Actors.Events;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
