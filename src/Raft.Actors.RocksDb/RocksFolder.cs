@@ -14,6 +14,7 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
 
     private readonly Lock _lock = new();
     private readonly HashSet<long> _open = [];
+    private readonly HashSet<long> _pinned = [];
     private string? _path = place.Path;
     private bool _hasSwept;
 
@@ -72,6 +73,7 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
         _path ??= TemporaryFolders.Next();
         var path = PathOf(id);
         if (Directory.Exists(path)) Delete(path);
+        _pinned.Remove(id);
         CreateDurably(path);
         return Open(id, isNew: true);
     })!;
@@ -80,6 +82,26 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
         Guarded(() => _path is not null && Directory.Exists(PathOf(id)) ? Open(id, isNew: false) : null);
 
     public StoreFiles FilesOf(long id) => _path is null ? new("", 0) : new(PathOf(id), SizeOf(PathOf(id)));
+
+    public void Pin(long id)
+    {
+        try
+        {
+            lock (_lock) _pinned.Add(id);
+            if (File.Exists(PinOf(id))) return;
+            File.Create(PinOf(id)).Dispose();
+            FileSync.Folder(PathOf(id));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next look at the store tries again.
+        }
+    }
+
+    public bool IsPinned(long id)
+    {
+        lock (_lock) return _pinned.Contains(id) || File.Exists(PinOf(id));
+    }
 
     public bool Delete(long id)
     {
@@ -117,6 +139,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     }
 
     private string PathOf(long id) => Path.Combine(_path!, id.ToString("x16", CultureInfo.InvariantCulture));
+
+    private string PinOf(long id) => Path.Combine(PathOf(id), "pinned");
 
     /// <summary>Finds the stores, and finishes the deletions that an earlier process has begun.</summary>
     private List<long> Stores()

@@ -15,6 +15,9 @@ internal static class JournalSpace
     /// </summary>
     public const int PagesPerStep = 256;
 
+    /// <summary>A disk is tight if the journal could give back more than this part of its free space.</summary>
+    public const int TightShare = 16;
+
     private const int PageBytes = 4096;
 
     /// <summary>On a tight disk a step frees up to so many times as much.</summary>
@@ -64,7 +67,7 @@ internal static class JournalSpace
     {
         var free = long.Parse(JournalFile.Pragma(connection, "freelist_count"), CultureInfo.InvariantCulture);
         if (free < PagesPerStep) return false;
-        var isTight = free * PageBytes > room / 16;
+        var isTight = free * PageBytes > room / TightShare;
 
         // The pages that move pass through the write-ahead log, so a full disk has room only for small steps.
         var pages = isTight ? Math.Clamp(room / 8 / PageBytes, PagesPerStep, MaxHaste * PagesPerStep) : PagesPerStep;

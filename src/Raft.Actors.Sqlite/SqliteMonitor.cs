@@ -151,9 +151,9 @@ internal sealed class SqliteMonitor : INodeJournal
         {
             if (_isOver || Health.Failure is not null) return;
             var isIdle = !Mark();
-            if (_file.LogBytes > MaxLogBytes) EmptyLog();
-            if (JournalSpace.Shrink(_connection, DiskFull.RoomAt(_file.Folder), isIdle))
-                _timer.Change(ShrinkingInterval, Interval);
+            var room = DiskFull.RoomAt(_file.Folder);
+            if (_file.LogBytes > (isIdle ? Math.Min(MaxLogBytes, room / JournalSpace.TightShare) : MaxLogBytes)) EmptyLog();
+            if (JournalSpace.Shrink(_connection, room, isIdle)) _timer.Change(ShrinkingInterval, Interval);
             if (!_isEnding && _scrub.Step(_connection) is { } damage) _onDamage?.Invoke(damage);
         }
         catch (Exception e) when (SqliteErrors.IsFailedSync(e))

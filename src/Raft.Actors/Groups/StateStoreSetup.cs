@@ -74,7 +74,8 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         var folder = setup.Engine(new StorePlace(path, settings.StateCacheBytes));
         var cleanup = new StoreCleanup(settings.NodeId, folder, system.Log);
         if (journal.Store is { } named) cleanup.Delete(named, Why);
-        cleanup.Review(folder.ClosedIds, record => record.Cluster == journal.Cluster?.Value ? Why : null);
+        cleanup.Review(folder.ClosedIds, (id, record) =>
+            record.Cluster == journal.Cluster?.Value && !folder.IsPinned(id) ? Why : null);
     }
 
     /// <summary>Looks at the engine, and counts the stores that no replica uses; null without an engine.</summary>

@@ -22,6 +22,7 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
     private readonly SortedDictionary<long, StoreContents> _stores = [];
     private readonly Dictionary<long, StoreRow[]> _earlier = [];
     private readonly List<MemoryStore> _open = [];
+    private readonly HashSet<long> _pinned = [];
     private int _crashes;
 
     /// <summary>The room that other files leave to the stores; null for plenty.</summary>
@@ -68,6 +69,7 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
         RequireClosed(id);
         _stores[id] = new StoreContents();
         _earlier.Remove(id);
+        _pinned.Remove(id);
         return Open(id)!;
     }
 
@@ -81,6 +83,10 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
     }
 
     public StoreFiles FilesOf(long id) => new($"{id:x16}", _stores.TryGetValue(id, out var contents) ? 1 + contents.Bytes : 0);
+
+    public void Pin(long id) => _pinned.Add(id);
+
+    public bool IsPinned(long id) => _pinned.Contains(id);
 
     public bool Delete(long id)
     {

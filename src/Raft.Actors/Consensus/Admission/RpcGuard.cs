@@ -21,6 +21,8 @@ internal static class RpcGuard
             RequestState m => Problem(m.Start.Index) ?? Problem(m.Committed.Index) ?? Problem(m.Needed),
             RequestCommitted m => Problem(m.After),
             EntriesLent m => Problem(m.Append),
+            StateLent { Part: { Length: 0, Offset: 0, Data.IsEmpty: true } } m =>
+                Problem(m.Part with { Length = 1 }) ?? Problem(m.Part.Term, m.Term),
             StateLent m => Problem(m.Part) ?? Problem(m.Part.Term, m.Term),
             SnapshotReceived m => Problem(m.Index) ?? ProblemOfRound(m.Round),
             AppendAccepted m => Problem(m.MatchIndex) ?? ProblemOfRound(m.Round),

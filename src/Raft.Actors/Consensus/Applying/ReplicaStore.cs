@@ -35,7 +35,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private readonly HashSet<long> _used = [];
 
     /// <summary>
-    /// The stores that came from the journal's snapshot and have outrun the journal. No new store may replace them.
+    /// The stores that the journal names and that have outrun it. No new store may replace them.
     /// </summary>
     private readonly HashSet<long> _spared = [];    private StoreTurns? _turns;
 
@@ -97,6 +97,10 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         return id;
     }
 
+    /// <summary>Returns the only part of a checkpoint that names a store which the state machine has not committed to.</summary>
+    public static SnapshotPartSaved CheckpointOf(LogIndex last, long store) =>
+        new(last, Offset: 0, Checkpoints.PartOf(capture: 0, last, store).Bytes);
+
     /// <returns>What the state machine's actor needs; null if the state can't have a store.</returns>
     public StoreSetup? Start(IActorContext node, Capabilities machine, UnusedNumbers numbers)
     {
@@ -144,7 +148,11 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         foreach (var id in folder?.ClosedIds ?? [])
         {
             if (_cleanup!.RecordOf(id) is not { RestoredBytes: 0 } record || record.Cluster != state.Cluster.Value) continue;
-            if (!NoteIfAhead(id, record)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
+
+            // A journal whose own store fits it is not an old copy. And a full member has gone on without a store that is pinned.
+            if (_current is not null && IsAhead(record)) continue;
+            if (folder!.IsPinned(id) && Loss is null && !state.Members.AwaitsReadmission) continue;
+            if (!NoteIfAhead(id, record) && !folder.IsPinned(id)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
         }
     }
 
@@ -211,10 +219,11 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     {
         var lacking = part.Length + (part.Length / 8) - folder!.Space.Free;
         if (lacking <= 0) return SnapshotRoom.Free;
-        bool IsOlder(long id) => _cleanup!.RecordOf(id) is { } record
+        bool IsOlder(long id) => (!folder.IsPinned(id) || _spared.Contains(id)) && _cleanup!.RecordOf(id) is { } record
             && record.Cluster == state.Cluster.Value && record.Index <= part.Last.Index.Value;
         long[] older =
-            [.. folder.ClosedIds.Where(id => id != _named && IsOlder(id)).Union(_used).Union(_replaced).Union([Arriving])];
+            [.. folder.ClosedIds.Where(id => (id != _named || _spared.Contains(id)) && IsOlder(id)).Union(_used).Union(_replaced)
+                .Union([Arriving])];
         if (older.Sum(id => folder.FilesOf(id).Bytes) < lacking) return SnapshotRoom.Lacking;
         _whyDiscarded = $"{part.From} sends the newer state of entry {part.Last.Index}, and the disk has no room for both";
         _replaced.UnionWith(older);
@@ -228,10 +237,6 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         (Arriving, _current, SpareBytes) = (id, null, StoreRoom.Plenty);
         Loss ??= $"the snapshot that {from} has begun to send replaces it";
     }
-
-    /// <summary>Returns the only part of the checkpoint that names the store into which a snapshot has arrived.</summary>
-    public SnapshotPartSaved CheckpointOfArrived(LogIndex last) =>
-        new(last, Offset: 0, Checkpoints.PartOf(capture: 0, last, Arriving).Bytes);
 
     /// <summary>A snapshot replaces the state: that of the store which has arrived, or else one in the journal.</summary>
     public void OnInstalled(StoreCommitted? arrived)
@@ -265,6 +270,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     public void DeleteOthers()
     {
         if (!_hasWritten || _cleanup is null) return;
+        foreach (var id in _spared) folder!.Pin(id);
         DeleteReplaced();
         _cleanup.Review(folder!.ClosedIds.Except([_named, Arriving, .. _used, .. _replaced]), WhySuperseded);
     }
@@ -305,9 +311,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>A store has only committed entries, so a log that contradicts one is the older.</summary>
     private bool NoteIfAhead(long id, StoreCommit record)
     {
-        var last = record.LastEntry();
-        var isAhead =
-            record.RestoredBytes == 0 && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
+        var (last, isAhead) = (record.LastEntry(), IsAhead(record));
         if (isAhead && !(Ahead?.Last.Index >= last.Index)) Ahead = (id, last);
         return isAhead;
     }
@@ -324,8 +328,17 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
             : null;
     }
 
-    private string? WhySuperseded(StoreCommit record)
+    private bool IsAhead(StoreCommit record) => record.RestoredBytes == 0 && record.LastEntry() is var last
+        && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
+
+    /// <summary>
+    /// A journal that has once lacked a store's entry may go on to another history, whose indexes and terms prove nothing about
+    /// that store. So the store is pinned for good.
+    /// </summary>
+    private string? WhySuperseded(long id, StoreCommit record)
     {
+        if (IsAhead(record)) folder!.Pin(id);
+        if (folder!.IsPinned(id)) return null;
         var last = record.LastEntry();
         var isOnDisk = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed);
         var isInJournal = last.Index <= _saved || (isOnDisk && state.Log.Contains(last.Index, last.Term));

@@ -65,7 +65,8 @@ internal sealed class ForcedNewCluster(
     /// <summary>Without a snapshot the log can have no gap, and would use indexes again that clients hold as tokens.</summary>
     public NodeHaltedException WithoutSnapshot(string reason) => new(
         $"the recovery needs a snapshot, and the state machine could not write one: {reason.TrimEnd('.')}. The journal still "
-        + $"belongs to cluster {state.Cluster}. Keep it, fix the state machine, and recover again.");
+        + $"belongs to cluster {state.Cluster}. Keep it, fix the state machine, and recover again. If its state store is "
+        + "damaged, the next recovery says what to do.");
 
     private ClusterConfiguration EnterCluster(ClusterRecovery recovery)
     {

@@ -127,6 +127,7 @@ internal sealed class NodeHandlers
             case ChangeMembers request: Membership.PassOn(request); return true;
             case ClusterExists exists: OnClusterExists(exists); return true;
             case RequestCommitted request: Borrower.OnRequestCommitted(request); return true;
+            case RequestState { Ahead: { } ahead }: Borrower.Confirm(ahead); return true;
             case StateLent lent: Borrower.OnStateLent(lent); return true;
             case SnapshotReceived reply: Lender.OnReceived(reply); return true;
             case RaftRpc or BootstrapDropped or WakeUp or Decided or AppendLeaderCommand: return true;

@@ -21,7 +21,7 @@ internal sealed class SnapshotInstaller(
     private ArrivingStore? _arriving;
 
     /// <summary>Whether a store has got its last part, so that nothing may take its place.</summary>
-    public bool IsCompleting => _arriving is { Reception.IsWhole: true } && snapshots.Reception == _arriving.Reception;
+    public bool IsCompleting => snapshots.Reception is { IsWhole: true, Store: not 0 };
 
     /// <summary>Whether a snapshot is newer than the commit index, or as new while the node has no state.</summary>
     public bool Needs(LogIndex snapshot) => snapshot >= (machine.NeedsStateAt(state.CommitIndex) ?? state.CommitIndex.Next());
@@ -47,6 +47,25 @@ internal sealed class SnapshotInstaller(
         Answer();
     }
 
+    /// <summary>Installs the node's own store that is ahead of its journal, and restarts the node to open it.</summary>
+    /// <param name="part">Another member's word that the store's last entry is in its log.</param>
+    public void AdoptAhead(InstallSnapshot part)
+    {
+        if (IsCompleting || machine.Store.Ahead is not var (id, last)
+            || (last.Index, last.Term) != (part.Last.Index, part.Last.Term))
+            return;
+        node.Logger.Info(
+            "{0} continues from its state store of entry {1}, which the log of {2} has", node.Id, last.Index, part.From);
+        var reception = snapshots.Receive(part with { Last = last }, journal.LastSequenceNr, id);
+        _arriving = null;
+        journal.Append(ReplicaStore.CheckpointOf(last.Index, id));
+        journal.WhenDurable(() =>
+        {
+            OnReceived(reception);
+            journal.WhenDurable(node.Stop);
+        });
+    }
+
     public void OnPartRestored(PartRestored part)
     {
         if (part.Store == _arriving?.Reception.Store) _arriving.OnPartRestored();
@@ -59,7 +78,7 @@ internal sealed class SnapshotInstaller(
             || committed.Id != reception.Store)
             return;
         _arriving.Committed = committed;
-        journal.Append(machine.Store.CheckpointOfArrived(reception.Last.Index));
+        journal.Append(ReplicaStore.CheckpointOf(reception.Last.Index, reception.Store));
         journal.WhenDurable(() => OnReceived(reception));
     }
 
@@ -159,6 +178,7 @@ internal sealed class SnapshotInstaller(
     {
         state.CommitIndex = snapshot.Last.Index;
         snapshots.OnInstalled();
-        machine.Install(snapshot, snapshot.IsCheckpoint ? _arriving!.Committed : null);
+        if (!snapshot.IsCheckpoint) machine.Install(snapshot);
+        else if (_arriving is not null) machine.Install(snapshot, _arriving.Committed);
     }
 }

@@ -36,8 +36,11 @@ internal sealed class StateBorrower(
 
         var (log, commit) = (state.Log, state.CommitIndex);
         var committed = new LogPoint(commit, log.TermAt(commit)!.Value, Time: default);
-        var request =
-            new RequestState(state.Cluster, node.Id, state.Term, log.Start, committed, machine.NeedsStateAt(commit)!.Value);
+        var needed = machine.NeedsStateAt(commit)!.Value;
+        var request = new RequestState(state.Cluster, node.Id, state.Term, log.Start, committed, needed)
+        {
+            Ahead = machine.Store.Ahead?.Last,
+        };
         foreach (var member in state.Members.Current.All.Where(member => member.Node != node.Id))
             send.WhenTermDurable(node.Peers[member.Node], request);
     }
@@ -59,10 +62,33 @@ internal sealed class StateBorrower(
         else Lend(log.Slice(first, node.Settings.MaxAppendEntries, node.Settings.MaxAppendBytes));
     }
 
+    /// <summary>
+    /// The sender has lost the end of its log, but not its store. If this log leads up to that store, the sender can go on from
+    /// it, and then lend its state.
+    /// </summary>
+    public void Confirm(LogPoint ahead)
+    {
+        if (!machine.IsLost || state.Leader is not null || !state.Log.Contains(ahead.Index, ahead.Term)) return;
+        var members = state.Members.History.AsOf(ahead.Index);
+        var part =
+            new InstallSnapshot(state.Cluster, node.Id, state.Term, ahead, Length: 0, Offset: 0, default, Part: 0, Round: 0)
+        {
+            Incarnations = members.Incarnations,
+            Members = members.IfChanged(),
+        };
+        send.WhenTermDurable(node.Sender, new StateLent(state.Term, part));
+    }
+
     /// <summary>The parts of two snapshots would keep replacing each other, so the first sender counts.</summary>
     public void OnStateLent(StateLent lent)
     {
         if (!machine.IsLost || state.Leader is not null || !installer.Needs(lent.Part.Last.Index)) return;
+        if (lent.Part.Length == 0)
+        {
+            installer.AdoptAhead(lent.Part);
+            return;
+        }
+
         if ((_lender ??= lent.From) != lent.From) return;
         installer.OnPart(lent.Part);
         if (snapshots.Reception?.IsOf(lent.Part) == true) _timeouts = 0;

@@ -25,11 +25,12 @@ internal static class Electorate
     public static NodeStatus? LenderFor(NodeStatus lost, IReadOnlyList<NodeStatus> replicas)
     {
         NodeStatus[] same = [.. replicas.Where(replica => replica.ClusterId == lost.ClusterId)];
-        if (same.Where(replica => !replica.HasLostState).OrderByDescending(replica => replica.LastLogIndex.Value).ToArray()
-            is not [var lender, ..])
-            return null;
-        var reached = lender.LastLogIndex;
-        foreach (var other in same.Where(replica => replica.HasLostState).OrderBy(replica => replica.FirstLogIndex.Value))
+        LogIndex? ReachOf(NodeStatus replica) => !replica.HasLostState ? replica.LastLogIndex
+            : replica.StoreAhead?.Index is { } ahead && ahead <= lost.LastLogIndex ? ahead
+            : null;
+        if (same.MaxBy(replica => ReachOf(replica)?.Value) is not { } lender || ReachOf(lender) is not { } reached) return null;
+        foreach (var other in same.Where(replica => replica.HasLostState && replica != lender)
+            .OrderBy(replica => replica.FirstLogIndex.Value))
         {
             if (other.FirstLogIndex > reached.Next()) return null;
             if (other == lost) return lender;

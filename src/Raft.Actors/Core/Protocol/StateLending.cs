@@ -15,7 +15,14 @@ internal abstract record LendingRpc(ClusterId Cluster, NodeId From, Term Term) :
 /// <param name="Needed">The last entry that the state must have at least.</param>
 internal sealed record RequestState(
     ClusterId Cluster, NodeId From, Term Term, LogPoint Start, LogPoint Committed, LogIndex Needed)
-    : LendingRpc(Cluster, From, Term);
+    : LendingRpc(Cluster, From, Term)
+{
+    /// <summary>
+    /// The last entry of a store that is ahead of its journal; null if it has none. A member whose log has that entry answers
+    /// with a <see cref="StateLent"/> of no bytes, which has what the journal lacks to name that store.
+    /// </summary>
+    public LogPoint? Ahead { get; init; }
+}
 
 /// <summary>The sender's state is too old for a <see cref="RequestState"/>, and it asks for the entries after it.</summary>
 /// <param name="Cluster">The sender's cluster.</param>

@@ -86,13 +86,22 @@ internal static partial class RaftCodec
         return new SnapshotReceived(cluster, from, term, new LogIndex(p.Index), p.Offset, p.Part, p.Round);
     }
 
-    private static RequestStateRpc ToProto(RequestState m) =>
-        new() { Rpc = Header(m), Start = ToProto(m.Start), Committed = ToProto(m.Committed), Needed = m.Needed.Value };
+    private static RequestStateRpc ToProto(RequestState m) => new()
+    {
+        Rpc = Header(m),
+        Start = ToProto(m.Start),
+        Committed = ToProto(m.Committed),
+        Needed = m.Needed.Value,
+        Ahead = m.Ahead is { } ahead ? ToProto(ahead) : null,
+    };
 
     private static RequestState FromProto(RequestStateRpc p)
     {
         var (cluster, from, term) = Header(p.Rpc);
-        return new RequestState(cluster, from, term, FromProto(p.Start), FromProto(p.Committed), new LogIndex(p.Needed));
+        return new RequestState(cluster, from, term, FromProto(p.Start), FromProto(p.Committed), new LogIndex(p.Needed))
+        {
+            Ahead = p.Ahead is null ? null : FromProto(p.Ahead),
+        };
     }
 
     private static RequestCommittedRpc ToProto(RequestCommitted m) => new() { Rpc = Header(m), After = m.After.Value };

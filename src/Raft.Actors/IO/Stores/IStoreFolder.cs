@@ -48,6 +48,12 @@ internal interface IStoreFolder
     /// <summary>Returns where a store is and how large, for the operator. It does not fail.</summary>
     StoreFiles FilesOf(long id);
 
+    /// <summary>Notes on the disk that a store has entries which a journal lacked. It does not fail.</summary>
+    void Pin(long id);
+
+    /// <summary>Returns whether <see cref="Pin"/> was called for a store, in any process.</summary>
+    bool IsPinned(long id);
+
     /// <summary>Deletes a store unless it is open. It does not wait for the disk, and does not fail.</summary>
     /// <returns>Whether it has done so.</returns>
     bool Delete(long id);

@@ -13,7 +13,8 @@ internal static class LimitTexts
     public static (string Things, string? Refused, string Advice) Of(string limit, SettingNames names) => limit switch
     {
         LimitNames.StateBytes => ("of state", "writes that need space",
-            "Delete unused items through the API. If memory and disk allow, raise raft.max-state-bytes on one node at a time."),
+            "Delete unused items through the API, or enlarge the disk. If you have set raft.max-state-bytes, raise it on one "
+                + "node at a time."),
         LimitNames.Leases => ("leases", "new leases and locks",
             "Look with raft lease list for a program that leaves leases behind, or raise raft.max-leases on one node at a time. "
             + "Revoking a lease deletes its keys and takes its locks from their holder."),

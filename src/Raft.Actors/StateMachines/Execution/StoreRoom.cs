@@ -16,6 +16,11 @@ internal sealed class StoreRoom(IStoreFolder folder, IOrderedStore store)
     /// <summary>The disk is measured again when the changes in memory have grown by this much.</summary>
     private const long StepBytes = 1 << 20;
 
+    /// <summary>
+    /// The journal's files still grow by up to this much when writes have stopped, and must not take a merge's room.
+    /// </summary>
+    private const long JournalBytes = 8 << 20;
+
     private long _measuredAt;
 
     /// <summary>The last commit.</summary>
@@ -35,7 +40,7 @@ internal sealed class StoreRoom(IStoreFolder folder, IOrderedStore store)
     /// <param name="buffered">The size of the changes that are not committed.</param>
     public void Measure(long buffered)
     {
-        var spare = folder.Space.Free - MergeBytes(buffered) - buffered;
+        var spare = folder.Space.Free - MergeBytes(buffered) - buffered - Math.Min(LiveBytes / 4, JournalBytes);
         (_measuredAt, SpareBytes) = (buffered, spare < 0 ? spare + store.ScratchBytes : spare);
     }
 

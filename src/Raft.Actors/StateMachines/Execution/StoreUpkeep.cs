@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Stores;
 
 namespace Raft.Actors.Execution;
@@ -10,6 +11,11 @@ namespace Raft.Actors.Execution;
 /// </summary>
 internal sealed class StoreUpkeep
 {
+    /// <summary>
+    /// Once it has met a full disk, the engine skips each merge whose input would not fit again, and reports nothing.
+    /// </summary>
+    private const int MaxUnfinished = 3;
+
     /// <summary>With a megabyte in each step, the scrub reads 14 GiB an hour.</summary>
     private static readonly TimeSpan ScrubStep = TimeSpan.FromMilliseconds(250);
 
@@ -29,6 +35,7 @@ internal sealed class StoreUpkeep
     /// The size of the files beyond that of the rows after the last merge: indexes, less what compression saves.
     /// </summary>
     private long _overhead;
+    private int _unfinished;
     private bool _isMerging;
     private bool _isOver;
 
@@ -67,15 +74,20 @@ internal sealed class StoreUpkeep
     public void Merge()
     {
         if (_isMerging || _isOver) return;
-        var (deleted, live) = (_room.Record.DeletedBytes - Reclaimed, _room.LiveBytes);
+        var (deleted, record) = (_room.Record.DeletedBytes - Reclaimed, _room.Record);
         var reclaims = IsWorthReclaiming(deleted);
         if (!reclaims && !_store.IsFragmented) return;
         _isMerging = true;
         if (!_room.FitsMerge || (reclaims && _store.HasOldViews)) Pause();
         else if (!reclaims) _turns.Run(_store.Defragment, failure => OnMerged(failure, () => { }));
-        else
-            _turns.Run(_store.Reclaim, failure => OnMerged(
-                failure, () => (Reclaimed, _overhead) = (Reclaimed + deleted, _store.Bytes - Math.Min(live, _room.LiveBytes))));
+        else _turns.Run(_store.Reclaim, failure => OnMerged(failure, () => OnReclaimed(deleted, record)));
+    }
+
+    /// <summary>Rows that a commit has overwritten during the merge are still in the files, and are no overhead.</summary>
+    private void OnReclaimed(long deleted, StoreCommit before)
+    {
+        Reclaimed += deleted;
+        if (ReferenceEquals(before, _room.Record)) _overhead = _store.Bytes - _room.LiveBytes;
     }
 
     /// <summary>
@@ -84,9 +96,10 @@ internal sealed class StoreUpkeep
     private void OnMerged(Exception? failure, Action book)
     {
         if (_isOver) return;
+        _unfinished = failure is UnfinishedMergeException ? _unfinished + 1 : 0;
+        var isStuck = _unfinished == 0 || (_unfinished >= MaxUnfinished && _room.SpareBytes < 0);
         if (failure is null) book();
-        else if (failure is DamagedStoreException || (failure is not UnfinishedMergeException && _room.FitsMerge))
-            throw StateLostException.OfStore(failure);
+        else if (failure is DamagedStoreException || (isStuck && _room.FitsMerge)) throw StateLostException.OfStore(failure);
         if (failure is null) MergeAgain();
         else Pause();
     }

@@ -29,13 +29,14 @@ internal sealed class StoreCleanup(NodeId node, IStoreFolder folder, ILoggingAda
 
     /// <summary>Deletes those of some closed stores that have no whole state, or a superseded one.</summary>
     /// <param name="ids">The stores.</param>
-    /// <param name="whySuperseded">Returns the proof for the last commit of a store, as a clause; null if there is none.</param>
-    public void Review(IEnumerable<long> ids, Func<StoreCommit, string?> whySuperseded)
+    /// <param name="whySuperseded">Returns the proof for a store and its last commit, as a clause; null if there is none.</param>
+    public void Review(IEnumerable<long> ids, Func<long, StoreCommit, string?> whySuperseded)
     {
-        string? Proof(StoreCommit record) => record.Format > CommitRows.Format ? null
+        string? Proof(long id, StoreCommit record) => record.Format > CommitRows.Format ? null
             : record.Index == 0 || record.RestoredBytes > 0 ? "it has only the beginning of a state"
-            : whySuperseded(record);
-        folder.Unused = [.. ids.Where(id => RecordOf(id) is not { } record || Proof(record) is not { } why || !Delete(id, why))];
+            : whySuperseded(id, record);
+        folder.Unused =
+            [.. ids.Where(id => RecordOf(id) is not { } record || Proof(id, record) is not { } why || !Delete(id, why))];
         foreach (var (path, bytes) in folder.Unused.Where(_reported.Add).Select(folder.FilesOf))
             log.Warning(
                 "{Node} keeps the state store {Path} of {Size}, which its journal does not use. If the node has started with the "

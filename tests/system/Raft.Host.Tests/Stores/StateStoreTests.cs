@@ -128,6 +128,51 @@ public sealed class StateStoreTests : IDisposable
             Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", Url)).TrimEnd());
     }
 
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_store_stays_although_an_empty_journal_of_the_same_cluster_passes_its_last_entry()
+    {
+        var settings = new Dictionary<string, string>(Alone("auto")) { ["RAFT_CLUSTER_ID"] = "fixed" };
+        await using (await InProcessNode.StartAsync(settings)) await FillAsync(Url, Url);
+        var aside = Directory.CreateDirectory(_data.File("aside")).FullName;
+        MoveFiles(_data.File("n1"), aside);
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using (await InProcessNode.StartAsync(settings)) await FillAsync(Url, Url);
+        }
+
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("wrong")).FullName);
+        MoveFiles(aside, _data.File("n1"));
+        await using (await InProcessNode.StartAsync(settings)) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task The_log_of_a_node_without_a_store_continues_the_store_of_a_node_with_an_old_journal()
+    {
+        await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
+        await FillAsync(cluster.Url(0), [.. cluster.Urls]);
+        await cluster.KillAsync(1);
+        var old = Directory.CreateDirectory(_data.File("old")).FullName;
+        foreach (var file in Directory.GetFiles(_data.File("n2"))) File.Copy(file, Path.Combine(old, Path.GetFileName(file)));
+        await cluster.StartAsync(1);
+        await FillAsync(cluster.Url(0), [.. cluster.Urls]);
+        await CommandLine.WhenServedAsync("kv", "put", "late", "write", "--node", cluster.Url(0));
+        await AssertWholeAsync(cluster.Url(0));
+        await cluster.KillAsync(0, 1, 2);
+        Directory.Delete(StoresOf("n1"), recursive: true);
+        MoveFiles(_data.File("n2"), Directory.CreateDirectory(_data.File("lost")).FullName);
+        MoveFiles(old, _data.File("n2"));
+
+        await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1));
+
+        await CommandLine.WhenServedAsync("kv", "get", "k0", "--consistency", "stale", "--node", cluster.Url(0));
+        await CommandLine.WhenServedAsync("snapshot", "--node", cluster.Url(0));
+        await cluster.KillAsync(0, 1);
+        await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1"), "--members", "n1", "--yes"], Alone("auto"));
+        await using (await StartAloneAsync("auto"))
+            Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", Url)).TrimEnd());
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task The_node_that_is_left_recovers_its_store_and_the_entries_after_it()
     {

@@ -49,6 +49,10 @@ internal sealed class EmptyStore : IStoreFolder, IOrderedStore, IStoreView
 
     public StoreFiles FilesOf(long id) => default;
 
+    public void Pin(long id) => throw new NotSupportedException();
+
+    public bool IsPinned(long id) => false;
+
     public bool Delete(long id) => throw new NotSupportedException();
 
     public void Run(Action work, Action<Exception?> then)

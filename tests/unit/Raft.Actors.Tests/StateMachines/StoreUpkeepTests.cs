@@ -74,6 +74,33 @@ public sealed class StoreUpkeepTests : PatientTestKit
     }
 
     [Fact]
+    public void Rows_that_are_overwritten_during_a_merge_get_another_one()
+    {
+        (_store.Bytes, _store.Space) = (1200, (10_000, 1050));
+        Commit(deleted: 0);
+
+        Commit(deleted: 0);
+        ExpectMsg<StoreTurn>().Run();
+        ExpectMsg<StoreTurn>().Run();
+
+        Assert.Equal(2, _store.Reclaims);
+    }
+
+    [Fact]
+    public void A_store_is_opened_again_if_writes_wait_for_a_merge_that_the_engine_keeps_skipping()
+    {
+        (_store.Bytes, _store.Space, _store.Failure) = (2000, (10_000, 1050), new UnfinishedMergeException());
+        Commit(deleted: 0);
+        for (var attempt = 1; attempt < 3; attempt++)
+        {
+            ExpectMsg<StoreTurn>().Run();
+            TakeTurnAfterASecond();
+        }
+
+        Assert.Throws<StateLostException>(ExpectMsg<StoreTurn>().Run);
+    }
+
+    [Fact]
     public void Small_files_are_merged_although_nothing_was_deleted()
     {
         _store.IsFragmented = true;

@@ -15,7 +15,10 @@ internal static partial class Samples
         RaftRpc Sent(RaftRpc rpc) => rpc with { Journal = append.Journal };
         return
         [
-            Sent(new RequestState(Cluster, N2, Term7, part.Last, part.Last with { Index = new(310) }, new LogIndex(305))),
+            Sent(new RequestState(Cluster, N2, Term7, part.Last, part.Last with { Index = new(310) }, new LogIndex(305))
+            {
+                Ahead = part.Last,
+            }),
             Sent(new RequestCommitted(Cluster, N1, Term7, new LogIndex(290))),
             Sent(new EntriesLent(append)),
             Sent(new StateLent(new Term(9), part)),
