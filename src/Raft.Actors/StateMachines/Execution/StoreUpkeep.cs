@@ -34,7 +34,7 @@ internal sealed class StoreUpkeep
     /// <summary>
     /// The size of the files beyond that of the rows after the last merge: indexes, less what compression saves.
     /// </summary>
-    private long _overhead;
+    private (long Bytes, StoreCommit? At) _overhead;
     private int _unfinished;
     private bool _isMerging;
     private bool _isOver;
@@ -47,6 +47,12 @@ internal sealed class StoreUpkeep
 
     /// <summary>How many of the deleted bytes that the last commit names have been freed since.</summary>
     public long Reclaimed { get; private set; }
+
+    /// <summary>
+    /// A commit during a merge makes overwritten rows look like overhead. So while writes wait for room, only a merge counts that
+    /// no commit has followed.
+    /// </summary>
+    private long Overhead => _room.SpareBytes >= 0 || ReferenceEquals(_overhead.At, _room.Record) ? _overhead.Bytes : 0;
 
     /// <summary>The room has a new last commit.</summary>
     /// <param name="reclaimed">What <see cref="Reclaimed"/> was when it began.</param>
@@ -68,7 +74,7 @@ internal sealed class StoreUpkeep
     /// it waits less, and does not leave overwritten rows to the engine.
     /// </summary>
     private bool IsWorthReclaiming(long deleted) => 4 * deleted > _room.LiveBytes
-        || Math.Max(deleted, _store.Bytes - _room.LiveBytes - _overhead) > Math.Max(_room.SpareBytes, _room.LiveBytes / 16);
+        || Math.Max(deleted, _store.Bytes - _room.LiveBytes - Overhead) > Math.Max(_room.SpareBytes, _room.LiveBytes / 16);
 
     /// <summary>Begins a merge if one is due.</summary>
     public void Merge()
@@ -83,12 +89,8 @@ internal sealed class StoreUpkeep
         else _turns.Run(_store.Reclaim, failure => OnMerged(failure, () => OnReclaimed(deleted, record)));
     }
 
-    /// <summary>Rows that a commit has overwritten during the merge are still in the files, and are no overhead.</summary>
-    private void OnReclaimed(long deleted, StoreCommit before)
-    {
-        Reclaimed += deleted;
-        if (ReferenceEquals(before, _room.Record)) _overhead = _store.Bytes - _room.LiveBytes;
-    }
+    private void OnReclaimed(long deleted, StoreCommit before) =>
+        (Reclaimed, _overhead) = (Reclaimed + deleted, (_store.Bytes - _room.LiveBytes, before));
 
     /// <summary>
     /// After an error the engine merges nothing until the store is opened again, which is of no use on a full disk.
