@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Protocol;
@@ -30,6 +31,9 @@ internal sealed class InboxRows(StateTables tables)
     /// <summary>The lanes whose first message is not parked, by actor and the date of its next attempt.</summary>
     private readonly StoredMap<bool> _due = tables.Add(ActorTables.DueLanes, RowFormats.None);
 
+    /// <summary>The lanes by actor and the id of their first message, which is all that an operator's order names.</summary>
+    private readonly StoredMap<bool> _firstIds = tables.Add(ActorTables.FirstIds, RowFormats.None);
+
     public (long Count, long Bytes) SizeOf(string actor) => _sizes.Find(actor) ?? default;
 
     public IEnumerable<string> ActorsFrom(string first) => _sizes.KeysIn(new KeyRange(first));
@@ -46,13 +50,17 @@ internal sealed class InboxRows(StateTables tables)
     public InboxMessage? FirstOf(string actor, string lane) =>
         CountIn(actor, lane) == 0 ? null : MessageIn(_messages.In(RangeOf(actor, lane)).First());
 
+    /// <summary>Returns the messages with an id that are the first of their lanes.</summary>
+    public IEnumerable<InboxMessage> FirstsWith(string actor, ByteString id) =>
+        KeysAfter(_firstIds, PrefixOf(actor, id)).Select(lane => FirstOf(actor, lane)!);
+
     public void Append(string actor, InboxMessage message)
     {
         var range = RangeOf(actor, message.Lane);
         var isFirst = _lanes.Add(RowKey.Of(actor) + message.Lane, 1) == 1;
         var number = isFirst ? 0 : RowKey.LastNumberIn(_messages.KeysIn(range with { IsDescending = true }).First()) + 1;
         Put(range.First + RowKey.Of(number), actor, message);
-        if (isFirst) SetDue(actor, message, isDue: true);
+        if (isFirst) SetFirst(actor, message, isFirst: true);
     }
 
     /// <summary>Replaces the first message of a lane that has one.</summary>
@@ -64,7 +72,7 @@ internal sealed class InboxRows(StateTables tables)
     {
         var first = _messages.In(RangeOf(actor, lane)).First();
         var former = MessageIn(first);
-        SetDue(actor, former, isDue: false);
+        SetFirst(actor, former, isFirst: false);
         Grow(actor, -1, former);
         if (message is not null)
         {
@@ -76,7 +84,7 @@ internal sealed class InboxRows(StateTables tables)
             _lanes.Add(RowKey.Of(actor) + lane, -1);
         }
 
-        if ((message ?? FirstOf(actor, lane)) is { } next) SetDue(actor, next, isDue: true);
+        if ((message ?? FirstOf(actor, lane)) is { } next) SetFirst(actor, next, isFirst: true);
         return former;
     }
 
@@ -94,6 +102,8 @@ internal sealed class InboxRows(StateTables tables)
     public IStateCapture Capture() => _messages.Capture();
 
     private static InboxMessage MessageIn((string Key, Stored Value) row) => row.Value.Actor.Inbox.Messages[0];
+
+    private static string PrefixOf(string actor, ByteString id) => RowKey.Of(actor) + RowKey.Of(id.ToBase64());
 
     private static KeyRange RangeOf(string actor, string lane) => KeyRange.WithPrefix(RowKey.Of(actor) + RowKey.Of(lane));
 
@@ -113,11 +123,13 @@ internal sealed class InboxRows(StateTables tables)
         else _sizes.Set(actor, (count + sign, bytes + (sign * Inbox.BytesOf(message))));
     }
 
-    private void SetDue(string actor, InboxMessage first, bool isDue)
+    private void SetFirst(string actor, InboxMessage first, bool isFirst)
     {
+        if (isFirst) _firstIds.Set(PrefixOf(actor, first.Id) + first.Lane, true);
+        else _firstIds.Remove(PrefixOf(actor, first.Id) + first.Lane);
         if (first.Status == InboxStatus.Parked) return;
         var key = RowKey.Of(actor) + RowKey.Of(first.Due) + first.Lane;
-        if (isDue) _due.Set(key, true);
+        if (isFirst) _due.Set(key, true);
         else _due.Remove(key);
     }
 

@@ -73,7 +73,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     public Outcome Resolve(CommandContext context, Call order)
     {
         var key = ActorKey.Of(order.Kind, order.Name);
-        var found = Of(key).Firsts.FirstOrDefault(first => first.Id == order.Resolve.Id && first.Status != InboxStatus.Queued);
+        var found = _rows.FirstsWith(key, order.Resolve.Id).FirstOrDefault(first => first.Status != InboxStatus.Queued);
         if (found is null) return Outcomes.Done(new ResolvedMessage().ToByteArray());
         var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
         ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);

@@ -15,4 +15,5 @@ internal static class ActorTables
     public const int Inboxes = 67;
     public const int Lanes = 68;
     public const int DueLanes = 69;
+    public const int FirstIds = 70;
 }

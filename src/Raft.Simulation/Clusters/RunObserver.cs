@@ -10,7 +10,6 @@ using Raft.Actors.Tables;
 using Raft.Actors.Watching;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Liveness;
-using Raft.Simulation.Disks;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Network;
@@ -352,7 +351,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var node = machine as SimulatedNode;
         if (node?.Findings is [var finding, ..])
             Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
-        if (IsExplained(node, error.Cause) || (machine is ClonedMachine && error.Cause is null or NodeHaltedException)) return;
+        if (InjectedFaults.Explain(node, error.Cause) || (machine is ClonedMachine && error.Cause is null or NodeHaltedException))
+            return;
         var cluster = Cluster;
         foreach (var check in _checks.OnUnexplainedFailure)
             check.OnUnexplainedFailure(cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
@@ -390,12 +390,6 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             throw;
         }
     }
-
-    private static bool IsExplained(SimulatedNode? node, Exception? cause) =>
-        cause is DiskFaultException or ViolationException or StateLostException { InnerException: DiskFaultException }
-        || (cause is StateLostException { InnerException: DamagedStoreException } && node is { View.HasHarmedStore: true })
-        || (node is not null && node.IsDamaged && cause is null or NodeHaltedException)
-        || (cause is TimeoutException && node is not null && node.Disk.Trouble.StalledUntil > TimeSpan.Zero);
 
     private static IReadOnlyList<long>? RequestIds(object message) => message switch
     {

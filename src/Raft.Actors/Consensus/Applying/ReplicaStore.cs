@@ -26,6 +26,9 @@ namespace Raft.Actors.Applying;
 /// <param name="log">Its log.</param>
 internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, IStoreFolder? folder, ILoggingAdapter log)
 {
+    /// <summary>The journal keeps log times in milliseconds.</summary>
+    private static readonly TimeSpan SameTime = TimeSpan.FromMilliseconds(1);
+
     private readonly StoreCleanup? _cleanup = folder is null ? null : new(settings.NodeId, folder, log);
 
     /// <summary>The stores whose state the newest snapshot on disk has replaced, and which may still be open.</summary>
@@ -149,9 +152,10 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         {
             if (_cleanup!.RecordOf(id) is not { RestoredBytes: 0 } record || record.Cluster != state.Cluster.Value) continue;
 
-            // A journal whose own store fits it is not an old copy. And a full member has gone on without a store that is pinned.
+            // A journal whose own store fits it is not an old copy. And a sole voter has gone on without a store that is pinned.
             if (_current is not null && IsAhead(record)) continue;
-            if (folder!.IsPinned(id) && Loss is null && !state.Members.AwaitsReadmission) continue;
+            if (folder!.IsPinned(id) && Loss is null && !state.Members.AwaitsReadmission && !state.Members.OtherVoters.Any())
+                continue;
             if (!NoteIfAhead(id, record) && !folder.IsPinned(id)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
         }
     }
@@ -219,11 +223,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     {
         var lacking = part.Length + (part.Length / 8) - folder!.Space.Free;
         if (lacking <= 0) return SnapshotRoom.Free;
-        bool IsOlder(long id) => (!folder.IsPinned(id) || _spared.Contains(id)) && _cleanup!.RecordOf(id) is { } record
-            && record.Cluster == state.Cluster.Value && record.Index <= part.Last.Index.Value;
-        long[] older =
-            [.. folder.ClosedIds.Where(id => (id != _named || _spared.Contains(id)) && IsOlder(id)).Union(_used).Union(_replaced)
-                .Union([Arriving])];
+        bool IsOlder(long id) => _cleanup!.RecordOf(id) is { } record && record.Index <= part.Last.Index.Value;
+        long[] older = [.. _spared.Where(IsOlder).Union(_used).Union(_replaced).Union([Arriving])];
         if (older.Sum(id => folder.FilesOf(id).Bytes) < lacking) return SnapshotRoom.Lacking;
         _whyDiscarded = $"{part.From} sends the newer state of entry {part.Last.Index}, and the disk has no room for both";
         _replaced.UnionWith(older);
@@ -332,18 +333,19 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
 
     /// <summary>
-    /// A journal that has once lacked a store's entry may go on to another history, whose indexes and terms prove nothing about
-    /// that store. So the store is pinned for good.
+    /// Another history of the same cluster can reach the same index and term, but not at the same log time. A store that was
+    /// ahead is pinned, so that the proof is not sought again.
     /// </summary>
     private string? WhySuperseded(long id, StoreCommit record)
     {
         if (IsAhead(record)) folder!.Pin(id);
-        if (folder!.IsPinned(id)) return null;
-        var last = record.LastEntry();
-        var isOnDisk = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed);
-        var isInJournal = last.Index <= _saved || (isOnDisk && state.Log.Contains(last.Index, last.Term));
-        return state.Members.IsFormed && record.Cluster == state.Cluster.Value && Loss is null && isInJournal
-            ? $"it ends with entry {last.Index}, which the node has without it"
+        if (folder!.IsPinned(id) || !state.Members.IsFormed || record.Cluster != state.Cluster.Value || Loss is not null)
+            return null;
+        var (last, log) = (record.LastEntry(), state.Log);
+        var isInJournal = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed) && last.Index >= log.InMemoryAfter.Index
+            && log.Contains(last.Index, last.Term) && (log.PointAt(last.Index).Time - last.Time).Duration() < SameTime;
+        return record.IsCache ? "it is the cache of an earlier start"
+            : isInJournal ? $"it ends with entry {last.Index}, which the node has without it"
             : null;
     }
 }

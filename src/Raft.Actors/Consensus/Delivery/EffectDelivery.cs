@@ -229,7 +229,6 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
             return;
         }
 
-
         var failed = _retries.OnFailed(effect, reason, isTimeout, Now);
         if (int.IsPow2(failed.Attempts))
             _log.Warning(

@@ -147,6 +147,7 @@ internal sealed partial class RaftNode
             if (_log.Contains(committed.Index, committed.Term)) Commit(committed.Index, waiting: []);
         }
 
+        _handlers.Borrower.OfferAhead(request);
         _handlers.Lender.OnRequestState(request);
     }
 

@@ -56,6 +56,8 @@ internal sealed class SnapshotInstaller(
             return;
         node.Logger.Info(
             "{0} continues from its state store of entry {1}, which the log of {2} has", node.Id, last.Index, part.From);
+        if (snapshots.Saving is { } own) machine.ContinueSnapshot(own.Capture, isWanted: false);
+        machine.Store.OnArriving(id, part.From);
         var reception = snapshots.Receive(part with { Last = last }, journal.LastSequenceNr, id);
         _arriving = null;
         journal.Append(ReplicaStore.CheckpointOf(last.Index, id));

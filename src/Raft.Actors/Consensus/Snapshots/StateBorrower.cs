@@ -45,6 +45,15 @@ internal sealed class StateBorrower(
             send.WhenTermDurable(node.Peers[member.Node], request);
     }
 
+    /// <summary>This node's log does not reach that of a borrower, but a store that is ahead of its journal may.</summary>
+    public void OfferAhead(RequestState request)
+    {
+        if (state.CommitIndex >= request.Start.Index || machine.Store.Ahead is not { Last: var ahead }) return;
+        var start = state.Log.Start;
+        send.WhenTermDurable(
+            node.Sender, new RequestState(state.Cluster, node.Id, state.Term, start, start, ahead.Index) { Ahead = ahead });
+    }
+
     public void OnRequestCommitted(RequestCommitted request)
     {
         var (asker, first, log) = (node.Sender, request.After.Next(), state.Log);
@@ -82,14 +91,9 @@ internal sealed class StateBorrower(
     /// <summary>The parts of two snapshots would keep replacing each other, so the first sender counts.</summary>
     public void OnStateLent(StateLent lent)
     {
-        if (!machine.IsLost || state.Leader is not null || !installer.Needs(lent.Part.Last.Index)) return;
-        if (lent.Part.Length == 0)
-        {
-            installer.AdoptAhead(lent.Part);
-            return;
-        }
-
-        if ((_lender ??= lent.From) != lent.From) return;
+        if (state.Leader is not null || !installer.Needs(lent.Part.Last.Index)) return;
+        if (lent.Part.Length == 0) installer.AdoptAhead(lent.Part);
+        if (lent.Part.Length == 0 || !machine.IsLost || (_lender ??= lent.From) != lent.From) return;
         installer.OnPart(lent.Part);
         if (snapshots.Reception?.IsOf(lent.Part) == true) _timeouts = 0;
     }

@@ -25,9 +25,9 @@ internal static class Electorate
     public static NodeStatus? LenderFor(NodeStatus lost, IReadOnlyList<NodeStatus> replicas)
     {
         NodeStatus[] same = [.. replicas.Where(replica => replica.ClusterId == lost.ClusterId)];
-        LogIndex? ReachOf(NodeStatus replica) => !replica.HasLostState ? replica.LastLogIndex
-            : replica.StoreAhead?.Index is { } ahead && ahead <= lost.LastLogIndex ? ahead
-            : null;
+        LogIndex? ReachOf(NodeStatus replica) => replica.StoreAhead?.Index is { } ahead && ahead <= lost.LastLogIndex ? ahead
+            : replica.HasLostState ? null
+            : replica.LastLogIndex;
         if (same.MaxBy(replica => ReachOf(replica)?.Value) is not { } lender || ReachOf(lender) is not { } reached) return null;
         foreach (var other in same.Where(replica => replica.HasLostState && replica != lender)
             .OrderBy(replica => replica.FirstLogIndex.Value))

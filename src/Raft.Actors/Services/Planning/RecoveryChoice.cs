@@ -1,5 +1,6 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Planning;
 
 /// <summary>How a group without a majority continues (docs/design/group-recovery.md). Pure.</summary>

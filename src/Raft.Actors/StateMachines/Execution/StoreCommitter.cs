@@ -59,6 +59,7 @@ internal sealed class StoreCommitter
     /// The cluster of the snapshot that is <see cref="RestoreTarget.IsArriving"/>, until the store has all of it.
     /// </summary>
     private ClusterId? _arriving;
+    private bool _isCache;
     private bool _isWanted;
     private bool _isRefused;
     private bool _lacksRoom;
@@ -208,6 +209,7 @@ internal sealed class StoreCommitter
         var (store, upkeep, _) = _open!.Value;
         var reclaimed = upkeep.Reclaimed;
         (_isRefused, commit.Record.Cluster) = (cluster is null, cluster?.Value ?? "");
+        commit.Record.IsCache = _isCache;
         if (_isRefused) End(commit, isStored: false);
         else _turns.Run(() => commit.WriteTo(store, reclaimed), failure => OnWritten(commit, reclaimed, failure));
     }
@@ -269,6 +271,7 @@ internal sealed class StoreCommitter
         try
         {
             Attach(_setup.Folder.Create(_id));
+            _isCache = !_setup.Folder.IsDurable;
             _log.Info("The state moves into a new state store, for which the disk has room.");
             return true;
         }

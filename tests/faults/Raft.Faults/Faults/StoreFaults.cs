@@ -46,7 +46,7 @@ internal static class StoreFaults
 
         await scene.Cluster.StartAsync(node);
         await scene.Cluster.WaitForLineAsync(node, "has lost its state", Patience, scene.Cancellation);
-        await scene.Cluster.WaitForLineAsync(node, "restored its state", Patience, scene.Cancellation);
+        await scene.Cluster.WaitForLineAsync(node, "has replaced it", Patience, scene.Cancellation);
     }
 
     /// <summary>A running follower can't read its files of rows. It must get its state back from the leader.</summary>
@@ -63,7 +63,7 @@ internal static class StoreFaults
             Enumerable.Range(number + 1, NextFiles).Select(n => Path.Combine(Path.GetDirectoryName(newest)!, $"{n:d6}.sst"));
         await using var disk = await DiskTrouble.FailingReadsAsync(scene.Cluster.ProcessOf(node), files.Concat(next));
         await scene.Cluster.WaitForLineAsync(node, "has lost its state", Patience, scene.Cancellation);
-        await scene.Cluster.WaitForLineAsync(node, "gets its state back", Patience, scene.Cancellation);
+        await scene.Cluster.WaitForLineAsync(node, "has replaced it", Patience, scene.Cancellation);
     }
 
     /// <summary>Each node starts once with an empty journal beside its store. With the right journals all data is back.</summary>

@@ -147,6 +147,26 @@ public sealed class StateStoreTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_store_stays_although_a_longer_journal_of_the_same_cluster_has_a_later_snapshot()
+    {
+        var settings = new Dictionary<string, string>(Alone("auto")) { ["RAFT_CLUSTER_ID"] = "fixed" };
+        var other =
+            new Dictionary<string, string>(settings) { ["RAFT_STATE_STORE"] = "off", ["RAFT_DATA"] = _data.File("other") };
+        await using (await InProcessNode.StartAsync(settings)) await FillAsync(Url, Url);
+        await using (await InProcessNode.StartAsync(other)) await FillAsync(Url, Url);
+        await using (await InProcessNode.StartAsync(other)) await FillAsync(Url, Url);
+        var aside = Directory.CreateDirectory(_data.File("aside")).FullName;
+        MoveFiles(_data.File("n1"), aside);
+        MoveFiles(_data.File("other"), _data.File("n1"));
+
+        await using (await InProcessNode.StartAsync(settings)) await FillAsync(Url, Url);
+
+        MoveFiles(_data.File("n1"), _data.File("other"));
+        MoveFiles(aside, _data.File("n1"));
+        await using (await InProcessNode.StartAsync(settings)) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_log_of_a_node_without_a_store_continues_the_store_of_a_node_with_an_old_journal()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
@@ -20,6 +21,19 @@ public sealed class InboxRowsTests
 
         Assert.Equal([(1, "ann"), (3, "bob")], _rows.DueOf("eve"));
         Assert.Equal(2, _rows.SizeOf("eve").Count);
+    }
+
+    [Fact]
+    public void A_message_is_found_by_its_id_while_it_is_the_first_of_its_lane()
+    {
+        var (one, two) = (ByteString.CopyFrom(1), ByteString.CopyFrom(2));
+        _rows.Append("eve", new InboxMessage { Lane = "ann", Id = one, Status = InboxStatus.Parked });
+        _rows.Append("eve", new InboxMessage { Lane = "ann", Id = two });
+        Assert.Equal((1, 0), (_rows.FirstsWith("eve", one).Count(), _rows.FirstsWith("eve", two).Count()));
+
+        _rows.ReplaceFirst("eve", "ann", message: null);
+
+        Assert.Equal((0, 1), (_rows.FirstsWith("eve", one).Count(), _rows.FirstsWith("eve", two).Count()));
     }
 
     [Fact]
