@@ -79,8 +79,8 @@ internal sealed class StateBorrower(
     {
         if (!machine.IsLost || state.Leader is not null || !state.Log.Contains(ahead.Index, ahead.Term)) return;
         var members = state.Members.History.AsOf(ahead.Index);
-        var part =
-            new InstallSnapshot(state.Cluster, node.Id, state.Term, ahead, Length: 0, Offset: 0, default, Part: 0, Round: 0)
+        var part = new InstallSnapshot(
+            state.Cluster, node.Id, state.Term, ahead, Length: 0, Offset: 0, default, Part: 0, Round: 0)
         {
             Incarnations = members.Incarnations,
             Members = members.IfChanged(),

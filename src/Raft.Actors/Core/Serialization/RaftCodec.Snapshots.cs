@@ -116,7 +116,8 @@ internal static partial class RaftCodec
 
     private static EntriesLent FromProto(EntriesLentRpc p) =>
         new(FromProto(
-            p.Append ?? throw new FormatException("The entries are missing.")) with { Journal = Journal(p.Append.Rpc) });
+            p.Append ?? throw new FormatException("The entries are missing.")) with
+        { Journal = Journal(p.Append.Rpc) });
 
     private static StateLentRpc ToProto(StateLent m) => new() { Rpc = Header(m), Part = ToProto(m.Part) };
 
