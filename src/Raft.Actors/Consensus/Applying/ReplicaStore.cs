@@ -40,7 +40,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>
     /// The stores that the journal names and that have outrun it. No new store may replace them.
     /// </summary>
-    private readonly HashSet<long> _spared = []; private StoreTurns? _turns;
+    private readonly HashSet<long> _spared = [];
+    private StoreTurns? _turns;
 
     /// <summary>The store with the state, or with the first part of the snapshot that is being restored.</summary>
     private IOrderedStore? _current;

@@ -115,9 +115,10 @@ internal static partial class RaftCodec
     private static EntriesLentRpc ToProto(EntriesLent m) => new() { Rpc = Header(m), Append = ToProto(m.Append) };
 
     private static EntriesLent FromProto(EntriesLentRpc p) =>
-        new(FromProto(
-            p.Append ?? throw new FormatException("The entries are missing.")) with
-        { Journal = Journal(p.Append.Rpc) });
+        new(FromProto(p.Append ?? throw new FormatException("The entries are missing.")) with
+        {
+            Journal = Journal(p.Append.Rpc),
+        });
 
     private static StateLentRpc ToProto(StateLent m) => new() { Rpc = Header(m), Part = ToProto(m.Part) };
 
