@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -6,7 +5,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
 using Raft.Hosting.Settings;
-using Raft.ReplicatedActors.Requests;
 
 namespace Raft.Hosting.Web;
 
@@ -34,28 +32,12 @@ internal sealed class WebSetup(ServiceSettings settings, string? actors) : IStar
         if (settings.Api.HealthPath is { } health)
             Branch(
                 app, path => path == $"{health}/live" || path == $"{health}/ready", routes => routes.MapRaftHealthChecks(health));
-        app.Use(FailedCalls.AnswerAsync).Use(PassUserAsync);
+        app.Use(FailedCalls.AnswerAsync).Use(WebUser.PassAsync);
         next(app);
     };
 
     private static void Branch(IApplicationBuilder app, Func<PathString, bool> has, Action<IEndpointRouteBuilder> map) =>
         app.MapWhen(http => has(http.Request.Path), branch => branch.UseRouting().UseEndpoints(map));
-
-    /// <summary>The server reuses its contexts, so work that outlives a request keeps the user with whom that ended.</summary>
-    private static async Task PassUserAsync(HttpContext http, RequestDelegate next)
-    {
-        Func<ClaimsPrincipal?> find = () => http.User;
-        RequestContext.FindUserWith(() => Volatile.Read(ref find)());
-        try
-        {
-            await next(http).ConfigureAwait(false);
-        }
-        finally
-        {
-            var user = http.User;
-            Volatile.Write(ref find, () => user);
-        }
-    }
 
     private void Configure(RaftEndpointOptions options)
     {
