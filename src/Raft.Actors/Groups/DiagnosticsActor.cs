@@ -72,6 +72,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
             Transport = _proofs.Transport?.Diagnose(),
             Limits = _limits.NearlyFull(),
             Stores = StateStoreSetup.Diagnose(_system),
+            KeptJournals = KeptJournals.Of(_system).All,
         };
     }
 

@@ -318,7 +318,6 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         return isAhead;
     }
 
-    /// <summary>An entry that the log has with the same term is the same entry, after the same others (Raft §5.3).</summary>
     private string? ProblemOf(StoreCommit record, StoredSnapshot snapshot)
     {
         if (record.Format > CommitRows.Format)
@@ -326,17 +325,23 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         var last = record.LastEntry();
         return last.Index < snapshot.Last.Index || (record.RestoredBytes > 0 && snapshot.IsCheckpoint)
                 ? $"it is older than the journal, which has dropped the entries up to {snapshot.Last.Index}"
-            : !state.Log.Contains(last.Index, last.Term) ? $"it is newer than the journal, which lacks its entry {last.Index}"
+            : !IsInLog(last) ? $"it is newer than the journal, which lacks its entry {last.Index}"
             : null;
     }
 
-    private bool IsAhead(StoreCommit record) => record.RestoredBytes == 0 && record.LastEntry() is var last
-        && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
+    private bool IsAhead(StoreCommit record) =>
+        record.RestoredBytes == 0 && record.LastEntry() is var last && last.Index > state.Log.Start.Index && !IsInLog(last);
 
     /// <summary>
-    /// Another history of the same cluster can reach the same index and term, but not at the same log time. A store that was
-    /// ahead is pinned, so that the proof is not sought again.
+    /// Within one history, the same index and term mean the same entries (Raft §5.3). A copy of a node that has gone on by itself
+    /// can reach them too, but not at the same log time. The log knows that time for the entries in its memory.
     /// </summary>
+    private bool IsInLog(LogPoint entry) => state.Log.Contains(entry.Index, entry.Term)
+        && (entry.Index <= state.Log.InMemoryAfter.Index || HasSameTime(entry));
+
+    private bool HasSameTime(LogPoint entry) => (state.Log.PointAt(entry.Index).Time - entry.Time).Duration() < SameTime;
+
+    /// <summary>A store that was ahead is pinned, so that the proof is not sought again.</summary>
     private string? WhySuperseded(long id, StoreCommit record)
     {
         if (IsAhead(record)) folder!.Pin(id);
@@ -344,7 +349,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
             return null;
         var (last, log) = (record.LastEntry(), state.Log);
         var isInJournal = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed) && last.Index >= log.InMemoryAfter.Index
-            && log.Contains(last.Index, last.Term) && (log.PointAt(last.Index).Time - last.Time).Duration() < SameTime;
+            && log.Contains(last.Index, last.Term) && HasSameTime(last);
         return record.IsCache ? "it is the cache of an earlier start"
             : isInJournal ? $"it ends with entry {last.Index}, which the node has without it"
             : null;

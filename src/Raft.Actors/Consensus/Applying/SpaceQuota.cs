@@ -2,6 +2,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+
 namespace Raft.Actors.Applying;
 
 /// <summary>
@@ -39,11 +40,13 @@ internal sealed class SpaceQuota(RaftSettings settings)
     /// <summary>What is short and what to do, as sentences; null if there is space.</summary>
     public string? Alarm => IsDiskFull
         ? $"The disk of {settings.NodeId} is full. Delete unused items through the API, enlarge the disk, or free up space "
-            + "outside the data folder."
+            + $"outside the data folder.{UnusedStores}"
         : IsExceeded
             ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or "
                 + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.")
             : null;
+
+    private string UnusedStores => _store?.Folder?.Unused is [_, ..] ? " It also keeps unused state stores: see the doctor." : "";
 
     private bool IsDiskFull => IsStoreShort || settings.IsOnReserve();
 

@@ -90,6 +90,7 @@ internal sealed partial class RaftNode
                     $"the leader of term {Term} contradicts entry {from}, but entries up to {committed} are committed. The "
                     + "members that elected the leader have lost them. Keep this node's data, which contains them, and find out "
                     + "what happened to the data of the others.");
+            Log.Info("{Node} deletes its entries {From} to {To}, which were never committed.", Id, from, _log.LastIndex);
             _state.Truncate(from);
         }
 

@@ -30,6 +30,9 @@ public sealed record NodeDiagnostics(
 
     /// <summary>Its state stores; null if it has no engine for them, or runs an earlier release.</summary>
     internal StoreDiagnostics? Stores { get; init; }
+
+    /// <summary>The groups of which it keeps a journal, although it no longer runs them.</summary>
+    internal IReadOnlyList<string> KeptJournals { get; init; } = [];
 }
 
 /// <summary>The state stores of a process.</summary>

@@ -38,6 +38,7 @@ internal static partial class RaftCodec
         if (m.Transport is { } transport) proto.Transport = ToProto(transport);
         foreach (var limit in m.Limits) proto.Limits.Add(ToProto(limit));
         if (m.Stores is { } stores) proto.Stores = ToProto(stores);
+        proto.KeptJournals.Add(m.KeptJournals);
         return proto;
     }
 
@@ -59,6 +60,7 @@ internal static partial class RaftCodec
         p.Disk is null ? null : FromProto(p.Disk))
     {
         Stores = p.Stores is null ? null : FromProto(p.Stores),
+        KeptJournals = Map(p.KeptJournals, group => group),
         Transport = p.Transport is null ? null : FromProto(p.Transport),
         Limits = Map(p.Limits, FromProto),
     };

@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Doctor;
 
-/// <summary>Checks that the processes can have state stores, and counts those that they keep without using them.</summary>
+/// <summary>Checks that the processes can have state stores, and counts the data that they keep without using it.</summary>
 internal static class StoreRule
 {
     private const string Subject = "state store";
@@ -21,8 +21,19 @@ internal static class StoreRule
                     "Run it on a supported platform with the library beside it. If it has never had a state store, you can set "
                         + "raft.state-store = off and a quota that fits its memory instead.");
             if (node.Stores is { Unused: > 0 } stores) yield return OfUnused(node.NodeId, stores);
+            if (node.KeptJournals.Count > 0) yield return OfKept(node.NodeId, node.KeptJournals);
         }
     }
+
+    private static Finding OfKept(NodeId node, IReadOnlyList<string> groups) => new(
+        Severity.Warning,
+        Subject,
+        node,
+        groups is [var only]
+            ? $"{node} keeps the journal of group {only}, which it no longer runs."
+            : $"{node} keeps the journals of {groups.Count} groups that it no longer runs, such as {groups[0]}.",
+        "The service has gone on without that data: see docs/placement.md. If you don't need it, delete the folder kept-journals "
+            + "in the node's data folder, which ends this warning.");
 
     private static Finding OfUnused(NodeId node, StoreDiagnostics stores) => new(
         Severity.Warning,

@@ -90,6 +90,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
     public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
     {
         _nodes.Start(entry, first, guarded);
+        KeptJournals.Of(_system).Remove(entry.Id);
         return Task.CompletedTask;
     }
 
@@ -98,6 +99,8 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         await _nodes.StopAsync(entry).ConfigureAwait(false);
         StateStoreSetup.OnStopped(_system, JournalOf(entry));
     }
+
+    public void KeepJournal(CatalogEntry entry) => KeptJournals.Of(_system).Add(entry.Id);
 
     public void Forget(CatalogEntry entry) => _nodes.Forget(entry);
 
@@ -118,6 +121,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         StateStoreSetup.Delete(_system, Settings, id, (stored.Cluster, stored.Store));
         _system.ActorOf(ActorProps.Create(() => new JournalDeletion(id, ended, newStart)));
         await ended.Task.ConfigureAwait(false);
+        KeptJournals.Of(_system).Remove(entry.Id);
     }
 
     public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout) =>

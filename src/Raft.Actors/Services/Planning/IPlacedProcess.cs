@@ -50,6 +50,11 @@ internal interface IPlacedProcess : IFollowingProcess
     /// <summary>Deletes the process's journal of a group whose node does not run. If it fails, call it again.</summary>
     Task DeleteJournalAsync(CatalogEntry entry);
 
+    /// <summary>Notes for the doctor that the journal of a group stays, although its node no longer runs.</summary>
+    void KeepJournal(CatalogEntry entry)
+    {
+    }
+
     /// <summary>Frees what the process keeps in memory of a dropped group whose node does not run.</summary>
     void Forget(CatalogEntry entry)
     {

@@ -259,8 +259,11 @@ internal sealed class ReplicaReconciler
         _log.Info("{Node} has deleted its data of group {Group}, {Reason}.", Self, entry.Name, why);
     }
 
-    private void Keep(CatalogEntry entry, string why) =>
+    private void Keep(CatalogEntry entry, string why)
+    {
+        _process.KeepJournal(entry);
         _log.Warning("{Node} no longer runs group {Group}, but keeps its data, because {Reason}.", Self, entry.Name, why);
+    }
 
     private async Task DropAsync(Replica replica, CatalogEntry entry)
     {

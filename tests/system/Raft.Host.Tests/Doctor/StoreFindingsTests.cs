@@ -1,4 +1,6 @@
 using Raft.Actors.Doctor;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 
@@ -16,6 +18,23 @@ public sealed class StoreFindingsTests
     public void Stores_that_no_journal_uses_are_counted() => Expect(
         StoreRule.Check(Healthy.Diagnosed(N2, d => d with { Stores = new(null, Unused: 2, 30 << 20, "/data/a") })),
         Severity.Warning, N2, "n2 keeps 2 state stores of 30 MiB that no journal uses, such as /data/a", "the right one");
+
+    [Fact]
+    public void A_journal_that_no_node_runs_is_counted() => Expect(
+        StoreRule.Check(Healthy.Diagnosed(N2, d => d with { KeptJournals = ["orders"] })),
+        Severity.Warning, N2, "n2 keeps the journal of group orders", "kept-journals");
+
+    [Fact]
+    public void A_kept_journal_is_remembered_across_a_restart_until_it_is_used_again()
+    {
+        using var data = new TempFolder();
+        new KeptJournals(data.File("kept")).Add(new GroupId("orders"));
+        var restarted = new KeptJournals(data.File("kept"));
+
+        Assert.Equal(["orders"], restarted.All);
+        restarted.Remove(new GroupId("orders"));
+        Assert.Empty(restarted.All);
+    }
 
     [Fact]
     public void A_library_that_does_not_load_is_named() => Expect(

@@ -167,6 +167,31 @@ public sealed class StateStoreTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_store_does_not_continue_the_journal_of_a_copy_that_has_gone_on_by_itself()
+    {
+        await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
+        var copy = new Dictionary<string, string>(Alone("auto")) { ["RAFT_DATA"] = _data.File("copy") };
+        foreach (var file in Directory.GetFiles(_data.File("n1"), "*", SearchOption.AllDirectories))
+        {
+            var target = Path.Combine(_data.File("copy"), Path.GetRelativePath(_data.File("n1"), file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
+        await using (await InProcessNode.StartAsync(copy))
+        {
+            for (var key = 0; key < 3 * Keys; key++) await CommandLine.WhenServedAsync("kv", "put", "k0", "copy", "--node", Url);
+        }
+
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("own")).FullName);
+        MoveFiles(_data.File("copy"), _data.File("n1"));
+
+        await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1"), "--members", "n1", "--yes"], Alone("auto"));
+        await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_log_of_a_node_without_a_store_continues_the_store_of_a_node_with_an_old_journal()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));

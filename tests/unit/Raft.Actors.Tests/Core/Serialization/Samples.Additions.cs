@@ -29,6 +29,7 @@ internal static partial class Samples
             First<SnapshotSaved>() with { Formed = formed },
             First<NodeStatus>() with { StoreAhead = Last, Successor = successor, WhyNoCampaign = "it has lost its state" },
             First<NodeDiagnostics>() with { Stores = new("no library", Unused: 2, UnusedBytes: 300, "/data/a") },
+            First<NodeDiagnostics>() with { KeptJournals = ["orders"] },
             .. earlier,
         ];
     }
