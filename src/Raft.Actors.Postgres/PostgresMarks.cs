@@ -21,12 +21,16 @@ internal sealed class PostgresMarks : IDisposable
         var folder = Directory.CreateDirectory(FolderIn(dataFolder)).FullName;
         Writer = WriterOf(folder);
         _byGroup = new ReachedByGroup(folder);
+        Clusters = new KnownClusters(folder);
         _marks = JournalMarks.Read(folder);
         Losses = new GroupLosses(_marks);
     }
 
     /// <summary>The name of the data folder in the events that its nodes write.</summary>
     public string Writer { get; }
+
+    /// <summary>Tells the journals of this folder from those of other clusters.</summary>
+    public KnownClusters Clusters { get; }
 
     /// <summary>Tells the groups of a loss.</summary>
     public GroupLosses Losses { get; }

@@ -14,6 +14,8 @@ namespace Raft.Actors.Postgres;
 /// </summary>
 internal sealed class PostgresMonitor : INodeJournal
 {
+    private const int LooksPerCluster = 600;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _once = new();
@@ -27,6 +29,7 @@ internal sealed class PostgresMonitor : INodeJournal
 
     /// <summary>The losses that a process without a folder has noted in the database; null before the first node.</summary>
     private volatile Dictionary<string, string>? _noted;
+    private long _looks;
     private bool _isOver;
 
     /// <param name="database">The database.</param>
@@ -209,6 +212,9 @@ internal sealed class PostgresMonitor : INodeJournal
             {
                 var connection = Database.OpenForWriting();
                 using var session = new PostgresSession(connection);
+                if (_marks is not null && session.Newest(first).Writer != Writer
+                    && NodeRows.Owners(connection, [first]) is [var owner])
+                    _marks.Clusters.RequireSame(owner, Database.Name);
                 Takeover.Begin(session, first);
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
@@ -223,6 +229,9 @@ internal sealed class PostgresMonitor : INodeJournal
         marks.Losses.Save();
         using var connection = Database.OpenForReading();
         marks.Raise(NodeRows.Highest(connection, [.. marks.Groups]));
+        // The search for a journal's cluster reads many rows, and only a recovery changes it.
+        if (_isOver || marks.Clusters.IsEmpty || _looks++ % LooksPerCluster == 0)
+            marks.Clusters.Note(NodeRows.Owners(connection, [.. marks.Groups]));
     }
 
     /// <summary>Without a folder, the next process has another name, and would wait for this one.</summary>

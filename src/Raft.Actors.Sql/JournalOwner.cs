@@ -15,6 +15,9 @@ internal sealed record JournalOwner(string Name, GroupJournal? Journal, NodeId? 
     /// <summary>The manifests of such events, as a list in SQL.</summary>
     public const string Manifests = "'E1', 'E5', 'E9'";
 
+    /// <summary>Its cluster; null if it has none yet.</summary>
+    public ClusterId? Cluster { get; private init; }
+
     /// <summary>Reads a row with the name of a journal, and the manifest and the bytes of that event if it has one.</summary>
     public static JournalOwner Of(DbDataReader row)
     {
@@ -23,7 +26,7 @@ internal sealed record JournalOwner(string Name, GroupJournal? Journal, NodeId? 
         ClusterId? cluster = name.Split('/') is [var first, _, _] ? new ClusterId(first) : null;
         return (e is SnapshotSaved saved ? saved.Formed : e) switch
         {
-            ClusterFormed formed => new(name, new GroupJournal(formed.Group, cluster), formed.Node),
+            ClusterFormed formed => new(name, new GroupJournal(formed.Group, cluster), formed.Node) { Cluster = formed.Cluster },
             JournalBegun begun => new(name, new GroupJournal(begun.Group, cluster), begun.Self.Node),
             _ => new(name, Journal: null, Node: null),
         };

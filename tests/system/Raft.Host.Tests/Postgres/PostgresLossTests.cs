@@ -1,6 +1,9 @@
 using Npgsql;
+using Raft.Actors.Events;
 using Raft.Actors.Postgres;
+using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
 using Xunit;
 
@@ -58,6 +61,29 @@ public sealed class PostgresLossTests : IDisposable
         Run("n1", await DatabaseAsync(), appends: 3);
 
         Assert.Equal($"the database has no journal {Id} any more", LossIn("n1", await DatabaseAsync()));
+    }
+
+    [PostgresFact]
+    public async Task The_journal_of_another_cluster_is_refused_and_the_own_one_has_lost_nothing_afterwards()
+    {
+        var (own, staging) = (await DatabaseAsync(), await DatabaseAsync());
+        Run("n1", own, appends: 2, cluster: "production");
+        Run("other", staging, appends: 5, cluster: "staging");
+
+        var refused = Assert.Throws<UnusableJournalException>(() => LossIn("n1", staging));
+
+        Assert.Contains("cluster staging, and this data folder to cluster production", refused.Message, StringComparison.Ordinal);
+        Assert.Null(LossIn("n1", own));
+    }
+
+    [PostgresFact]
+    public async Task A_node_returns_to_an_earlier_data_folder_of_its_cluster()
+    {
+        var database = await DatabaseAsync();
+        Run("n1", database, appends: 2, cluster: "production");
+        Run("other", database, appends: 2, cluster: "production");
+
+        Assert.Null(LossIn("n1", database));
     }
 
     [PostgresFact]
@@ -201,7 +227,7 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     /// <summary>Runs the node and shuts it down.</summary>
-    private void Run(string folder, PostgresDatabase database, int appends)
+    private void Run(string folder, PostgresDatabase database, int appends, string? cluster = null)
     {
         using var keeper = Begin(folder, database);
         using var session = new PostgresSession(database.OpenForWriting());
@@ -210,9 +236,18 @@ public sealed class PostgresLossTests : IDisposable
         for (var i = 1; i <= appends; i++)
         {
             var row = new JournalRow(Id, highest + i, Created: 1, [1], Tags: "", Manifest: "", SerializerId: 4);
-            session.Insert([row], keeper.Writer);
+            session.Insert([cluster is null ? row : Forming(cluster, row.SequenceNr)], keeper.Writer);
             keeper.OnWritten(Id, row.SequenceNr);
         }
+    }
+
+    private static JournalRow Forming(string cluster, long sequenceNr)
+    {
+        var node = new NodeId("n1");
+        var formed = new ClusterFormed(new ClusterId(cluster), new GroupId("default"), node, [node]);
+        var serializer = new RaftSerializer(system: null!);
+        return new JournalRow(
+            Id, sequenceNr, Created: 1, serializer.ToBinary(formed), Tags: "", serializer.Manifest(formed), RaftSerializer.Id);
     }
 
     private string? LossIn(string folder, PostgresDatabase database)
