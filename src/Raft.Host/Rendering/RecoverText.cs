@@ -107,10 +107,16 @@ internal static class RecoverText
             : $"If {setting} is set anywhere, change it to {plan.Cluster} first.");
     }
 
-    private static string? StateOf(NodeStatus node) => node.StoreAhead is { } store
-        ? $"Its journal is an old copy. A recovery continues from its state store, which ends with entry "
-            + $"{Readable.Number(store.Index.Value)} of term {Readable.Number(store.Term.Value)}."
-        : node.HasLostState ? "It has lost its state." : null;
+    private static string? StateOf(NodeStatus node)
+    {
+        if (node.StoreAhead is not { } store) return node.HasLostState ? "It has lost its state." : null;
+        var continuation = "A recovery continues from its state store, which ends with entry "
+            + $"{Readable.Number(store.Index.Value)} of term {Readable.Number(store.Term.Value)}";
+        return store.Index > node.LastLogIndex && store.Term >= node.LastLogTerm
+            ? $"Its journal is an old copy. {continuation}."
+            : $"Its journal and its state store have different histories. {continuation}, and LOSES the writes that only the "
+                + "log has, even acknowledged ones. If the store that belongs to this journal still exists, put it back instead.";
+    }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
 }

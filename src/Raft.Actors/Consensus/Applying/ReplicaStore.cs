@@ -325,8 +325,9 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         var last = record.LastEntry();
         return last.Index < snapshot.Last.Index || (record.RestoredBytes > 0 && snapshot.IsCheckpoint)
                 ? $"it is older than the journal, which has dropped the entries up to {snapshot.Last.Index}"
-            : !IsInLog(last) ? $"it is newer than the journal, which lacks its entry {last.Index}"
-            : null;
+            : IsInLog(last) ? null
+            : last.Index > state.Log.LastIndex ? $"it is newer than the journal, which lacks its entry {last.Index}"
+            : $"its entry {last.Index} is not the one in the journal, so the two are from different times or copies of the node";
     }
 
     private bool IsAhead(StoreCommit record) =>

@@ -81,9 +81,11 @@ internal sealed partial class RaftNode
 
     /// <summary>
     /// Whether a store shows that the journal is an old copy. A store that it does not name may also be a snapshot that had just
-    /// arrived, so that proves it only for a sole voter. Other voters notice the loss by themselves.
+    /// arrived, so that proves it only for a sole voter. Other voters notice the loss by themselves. A sole member without a
+    /// state can't serve anyway, and records nothing: the store may be the wrong one, and nobody could readmit the node.
     /// </summary>
     private bool IsBehindItsStore => !_members.AwaitsReadmission
+        && !(_machine.IsLost && _members.Current.All.All(member => member.Node == Id))
         && (_machine.Store.HasOutrunJournal || (_machine.Store.Ahead is not null && !_members.OtherVoters.Any()));
 
     /// <summary>Restores the state machine from its store or the snapshot; the entries in those are committed.</summary>

@@ -38,8 +38,10 @@ internal static class MembersRule
             member,
             $"{member} lost all or part of its journal. It follows, but does not count towards a majority until it is "
             + "readmitted.",
-            "The leader readmits it automatically, with a majority of the other members. Keep them running and do not delete "
-            + "their data."),
+            facts.Members.Count == 1
+                ? "No other member can readmit it. Put its journal back, or follow docs/operate/lost-majority.md."
+                : "The leader readmits it automatically, with a majority of the other members. Keep them running and do not "
+                    + "delete their data."),
         { IsReachable: false } => new Finding(
             Severity.Warning,
             Subject,

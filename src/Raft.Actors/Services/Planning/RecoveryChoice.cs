@@ -76,7 +76,7 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
         return new(best, best.ClusterId.SuccessorAt(best.NodeId))
         {
             HasMajority = (mendable is not null || !best.HasLostState) && Electorate.Elects(candidate, voting),
-            Newer = mendable ?? Electorate.Newest(stateless),
+            Newer = mendable ?? Electorate.Newest(stateless) ?? (best.StoreAhead?.Index <= best.LastLogIndex ? best : null),
             IsPremature = mendable is not null,
         };
     }

@@ -40,8 +40,8 @@ internal sealed class StoreCleanup(NodeId node, IStoreFolder folder, ILoggingAda
         foreach (var (path, bytes) in folder.Unused.Where(_reported.Add).Select(folder.FilesOf))
             log.Warning(
                 "{Node} keeps the state store {Path} of {Size}, which its journal does not use. If the node has started with the "
-                + "wrong journal, start it with the right one, and it uses that store again. If the group serves and has all your "
-                + "data, you can delete that folder.",
+                + "wrong journal, start it with the right one, and it uses that store again. If the group serves and has all "
+                + "your data, you can delete that folder.",
                 node, path, Readable.Bytes(bytes));
     }
 

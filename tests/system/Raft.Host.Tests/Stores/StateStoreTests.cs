@@ -171,12 +171,7 @@ public sealed class StateStoreTests : IDisposable
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
         var copy = new Dictionary<string, string>(Alone("auto")) { ["RAFT_DATA"] = _data.File("copy") };
-        foreach (var file in Directory.GetFiles(_data.File("n1"), "*", SearchOption.AllDirectories))
-        {
-            var target = Path.Combine(_data.File("copy"), Path.GetRelativePath(_data.File("n1"), file));
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
-        }
+        CopyFolder(_data.File("n1"), _data.File("copy"));
 
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
         await using (await InProcessNode.StartAsync(copy))
@@ -188,6 +183,36 @@ public sealed class StateStoreTests : IDisposable
         MoveFiles(_data.File("copy"), _data.File("n1"));
 
         await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1"), "--members", "n1", "--yes"], Alone("auto"));
+        await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_start_with_the_store_of_a_copy_leaves_no_trace_and_a_recovery_names_what_it_would_lose()
+    {
+        await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
+        var copy = new Dictionary<string, string>(Alone("auto")) { ["RAFT_DATA"] = _data.File("copy") };
+        CopyFolder(_data.File("n1"), _data.File("copy"));
+        await using (await InProcessNode.StartAsync(copy))
+        {
+            await CommandLine.WhenServedAsync("kv", "put", "other", "copy", "--node", Url);
+            await FillAsync(Url, Url);
+        }
+
+        await using (await StartAloneAsync("auto"))
+        {
+            await FillAsync(Url, Url);
+            for (var key = 0; key < Keys; key++) await CommandLine.WhenServedAsync("kv", "put", "other", "own", "--node", Url);
+        }
+
+        var (own, foreign) = (StoresOf("n1"), StoresOf("copy"));
+        Directory.Move(own, _data.File("own"));
+        Directory.Move(foreign, own);
+        var plan = await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1")], Alone("auto"));
+        await using (await StartAloneAsync("auto")) await CommandLine.WhenServedAsync("status", "--node", Url);
+        Directory.Move(own, foreign);
+        Directory.Move(_data.File("own"), own);
+
+        Assert.Contains("LOSES the writes that only the log has", plan, StringComparison.Ordinal);
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
@@ -234,6 +259,16 @@ public sealed class StateStoreTests : IDisposable
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         foreach (var url in cluster.Urls) await AssertWholeAsync(url);
         Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", cluster.Url(2))).TrimEnd());
+    }
+
+    private static void CopyFolder(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var target = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
     }
 
     private static void MoveFiles(string from, string to)

@@ -67,7 +67,8 @@ public sealed class OnlineRecoveryTests
     public async Task A_survivor_that_has_missed_a_split_gives_its_slots_away_again()
     {
         // A group's first split needs all its members, so the service makes one before a process stops.
-        await using var fleet = new Fleet { Groups = 1, Tills = tills => tills.MaxGroups = 2 };
+        await using var fleet =
+            new Fleet { Groups = 1, Tills = tills => (tills.MaxGroups, tills.SplitAfter) = (2, TimeSpan.Zero) };
         await StartAsync(fleet);
         await Eventually.TrueAsync(async () =>
             await fleet.ServicesOf(1).GetRequiredService<ActorSlots>().GetStatusAsync() is { Groups.Count: 2, IsSpread: true });
