@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.Hosting;
@@ -86,7 +87,7 @@ public static class StateMachineCalls
         {
             return (codec is StateCodec ? WithoutNulls : codec).Write(command);
         }
-        catch (JsonException e) when (codec is StateCodec)
+        catch (ActorDefinitionException e) when (codec is StateCodec)
         {
             throw new RequestRefusedException($"This {typeof(TCommand).Name} can't be sent: {e.Message}");
         }

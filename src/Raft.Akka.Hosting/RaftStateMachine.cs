@@ -34,7 +34,7 @@ public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswe
     {
         var json = new JsonRaftCodec(JsonSerializerOptions.Default);
         StoredJson.Require(json, [typeof(TState), typeof(TCommand), typeof(TResult), typeof(TQuery), typeof(TAnswer)]);
-        return StateCodec.Of(json);
+        return StateCodec.AfterCommit(json);
     });
 
     private object? _unknownMembers;

@@ -16,11 +16,11 @@ internal static class ActorRules
     public static readonly DiagnosticDescriptor Member = New(
         "RAFT008",
         "JSON does not keep a member of a stored type",
-        "JSON does not keep {0}; make it a public property with a setter, {1}or mark it with [JsonIgnore] if it may be lost");
+        "JSON does not keep {0}; use a type that holds data, or mark it with [JsonIgnore] if it may be lost");
 
     public static readonly DiagnosticDescriptor Untyped = New(
         "RAFT009",
-        "A state holds an object",
+        "A stored type holds an object",
         "{0} is read back as JsonElement; declare its type, a base type with [JsonDerivedType], or JsonElement");
 
     public static readonly DiagnosticDescriptor Derived = New(
@@ -30,7 +30,7 @@ internal static class ActorRules
 
     public static readonly DiagnosticDescriptor Comparer = New(
         "RAFT011",
-        "A state holds a comparer that can't be stored",
+        "A stored type holds a comparer that can't be stored",
         "{0} would lose this comparer; use a StringComparer, or a class of collection whose constructor sets the comparer");
 
     private static DiagnosticDescriptor New(string id, string title, string message) => new(

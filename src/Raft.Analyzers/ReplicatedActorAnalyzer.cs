@@ -61,18 +61,17 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
 
         if (facts.HasOwnCodec) return;
         var stored = new StoredTypes(facts, Report);
-        foreach (var (_, state) in actors) stored.Examine(state, isState: true);
+        foreach (var (_, state) in actors) stored.Examine(state);
         foreach (var handler in actors.SelectMany(actor => actor.Class.GetMembers("Handle")).OfType<IMethodSymbol>())
         {
             if (handler is not { DeclaredAccessibility: Accessibility.Public, Parameters.Length: > 0 }) continue;
-            stored.Examine(handler.Parameters[0].Type, isState: false);
-            stored.Examine(handler.ReturnType, isState: false);
+            stored.Examine(handler.Parameters[0].Type);
+            stored.Examine(handler.ReturnType);
         }
 
         foreach (var call in actors.SelectMany(actor => actor.Class.AllCalls()))
         {
-            foreach (var type in call.Parameters.Select(one => one.Type).Append(call.ReturnType))
-                stored.Examine(type, isState: false);
+            foreach (var type in call.Parameters.Select(one => one.Type).Append(call.ReturnType)) stored.Examine(type);
         }
     }
 

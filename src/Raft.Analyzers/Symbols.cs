@@ -18,6 +18,10 @@ internal static class Symbols
         for (; type is not null; type = type.BaseType) yield return type;
     }
 
+    /// <summary>Whether the program says that a member of a stored type may be lost.</summary>
+    public static bool IsGivenUp(this ISymbol member) =>
+        member.Has("JsonIgnore") || member.Has("NotStored") || member.Has("NonSerialized");
+
     public static bool IsInSource(this ISymbol symbol) => symbol.Locations.Any(location => location.IsInSource);
 
     public static bool IsCollection(this ITypeSymbol type) =>

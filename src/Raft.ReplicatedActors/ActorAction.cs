@@ -38,11 +38,19 @@ public sealed record SetReminderAt(string Reminder, DateTimeOffset Date, IComman
 /// <param name="Message">The command that the actor gets.</param>
 public sealed record SetReminderEvery(string Reminder, TimeSpan Period, ICommand Message) : ActorAction;
 
-/// <summary>A timer, from <see cref="ActorContext.StartTimer"/>.</summary>
+/// <summary>A timer, from <see cref="ActorContext.StartTimer(string, TimeSpan, ICommand)"/>.</summary>
 /// <param name="Timer">The timer's name.</param>
 /// <param name="Period">The pause before each tick.</param>
 /// <param name="Message">The command that the actor gets.</param>
-public sealed record StartTimer(string Timer, TimeSpan Period, ICommand Message) : ActorAction;
+public sealed record StartTimer(string Timer, TimeSpan Period, ICommand Message) : ActorAction
+{
+    /// <summary>The pause before the first tick; null for the period.</summary>
+    public TimeSpan? DueTime { get; init; }
+}
+
+/// <summary>The message of a timer that calls a method of its actor.</summary>
+/// <param name="Method">The method.</param>
+internal sealed record TimerMethod(System.Reflection.MethodInfo Method) : ICommand;
 
 /// <summary>The end of a timer, from <see cref="ActorContext.StopTimer"/>.</summary>
 /// <param name="Timer">The timer's name.</param>

@@ -20,10 +20,20 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     private readonly IActorClient? _actors;
     private readonly DateTimeOffset? _utcNow;
     private readonly CancellationToken _cancellationToken;
+    private readonly bool _exists;
     private CommandContext? _command = command;
 
     /// <summary>The actor's name.</summary>
     public string Name => name;
+
+    /// <summary>
+    /// Whether the actor has handled a command before this message, and has not been deleted since. A unit test can set it.
+    /// </summary>
+    public bool Exists
+    {
+        get => Scope?.Exists ?? (IsReplayed ? throw NotYet(nameof(Exists)) : _exists);
+        init => _exists = value;
+    }
 
     /// <summary>The kind and the name of the actor that has sent or awaits the message; null for any other sender.</summary>
     public ActorAddress? Sender
@@ -171,13 +181,28 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <param name="timer">The timer's name.</param>
     /// <param name="period">The pause before each tick, from 1 millisecond to 10 minutes.</param>
     /// <param name="message">The command.</param>
-    public void StartTimer(string timer, TimeSpan period, ICommand message)
-    {
-        ArgumentNullException.ThrowIfNull(timer);
-        if (period.TotalMilliseconds is < 1 or > 600_000)
-            throw new ActorDefinitionException($"The timer {timer} needs a period of 1 ms to 10 minutes; or use a reminder.");
-        Add(new StartTimer(timer, period, message));
-    }
+    public void StartTimer(string timer, TimeSpan period, ICommand message) => Start(new StartTimer(timer, period, message));
+
+    /// <summary>Starts a timer whose first tick comes after another pause than the others.</summary>
+    /// <param name="timer">The timer's name.</param>
+    /// <param name="dueTime">The pause before the first tick, from zero to 10 minutes.</param>
+    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes.</param>
+    /// <param name="message">The command.</param>
+    public void StartTimer(string timer, TimeSpan dueTime, TimeSpan period, ICommand message) =>
+        Start(new StartTimer(timer, period, message) { DueTime = dueTime });
+
+    /// <summary>Starts a timer that runs a method of this actor as a command. The method may be private.</summary>
+    /// <param name="timer">The timer's name.</param>
+    /// <param name="dueTime">The pause before the first tick, from zero to 10 minutes.</param>
+    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes.</param>
+    /// <param name="tick">The method, or a lambda that uses the actor's members and no local variable.</param>
+    /// <exception cref="ActorDefinitionException">It is neither.</exception>
+    public void StartTimer(string timer, TimeSpan dueTime, TimeSpan period, Func<Task> tick) =>
+        StartTimer(timer, dueTime, period, MethodOf(timer, tick));
+
+    /// <inheritdoc cref="StartTimer(string, TimeSpan, TimeSpan, Func{Task})"/>
+    public void StartTimer(string timer, TimeSpan dueTime, TimeSpan period, Func<CancellationToken, Task> tick) =>
+        StartTimer(timer, dueTime, period, MethodOf(timer, tick));
 
     /// <summary>Stops a timer: no further tick is handled. It is not an error if there is none.</summary>
     /// <param name="timer">The timer's name.</param>
@@ -208,6 +233,8 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
+    internal RecordedActions Recorded => _actions;
+
     /// <summary>The handler that is running; null in a unit test, and before the version upgrade.</summary>
     internal IHandlerScope? Scope { get; init; }
 
@@ -229,18 +256,49 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     /// <exception cref="ActorDefinitionException">The context is that of a query.</exception>
     /// <exception cref="InvalidOperationException">The handler has ended.</exception>
-    internal void Add(ActorAction action)
+    internal void Add(ActorAction action, bool isOneWayCall = false)
     {
-        if (Scope is { IsQuery: true, IsActivating: true }) return;
+        if (Scope is { IsQuery: true, IsActivating: true })
+        {
+            Scope.WantsTimers |= action is StartTimer;
+            return;
+        }
+
         if (Scope is { IsQuery: true })
             throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.");
         if (_actions.IsClosed || Scope is { IsEnded: true }) throw Ended();
         var recorded = Scope?.Record(action) ?? (IsReplayed ? new RecordedAction(action) : new UnitTestAction(action));
+        recorded.IsOneWayCall = isOneWayCall;
         if (Scope is { IsEnded: true } || !_actions.TryAdd(recorded)) throw Ended();
     }
 
-    private InvalidOperationException Ended() =>
-        new($"The handler of the actor '{name}' has ended, so its context can't make anything happen: await the task in it.");
+    /// <summary>A timer outlives the object that has started it, so it can call only what each object has.</summary>
+    private TimerMethod MethodOf(string timer, Delegate tick) =>
+        tick is { Target: ReplicatedActor actor, HasSingleTarget: true } && Scope?.ActorClass.IsInstanceOfType(actor) != false
+            ? new TimerMethod(tick.Method)
+            : throw new ActorDefinitionException(
+                $"The timer {timer} needs a method of its actor, or a lambda that uses the actor's members and no local "
+                + "variable: keep such values in the state.");
+
+    private void Start(StartTimer timer)
+    {
+        ArgumentNullException.ThrowIfNull(timer.Timer, nameof(timer));
+        if (timer.Period.TotalMilliseconds is < 1 or > 600_000)
+            throw new ActorDefinitionException(
+                $"The timer {timer.Timer} needs a period of 1 ms to 10 minutes; or use a reminder.");
+        if (timer.DueTime?.TotalMilliseconds is < 0 or > 600_000)
+            throw new ActorDefinitionException(
+                $"The timer {timer.Timer} needs a due time of up to 10 minutes; or use a reminder.");
+        Add(timer);
+    }
+
+    private InvalidOperationException Ended()
+    {
+        var why = $"The handler of the actor '{name}' has ended, so its context can't make anything happen: "
+            + "await the task in it.";
+        Scope?.ReportLate(why);
+        return new InvalidOperationException(why);
+    }
 }
 
 /// <summary>What a running handler gives to its context. Thread-safe.</summary>
@@ -252,6 +310,18 @@ internal interface IHandlerScope
     bool IsActivating { get; }
 
     Type ActorClass { get; }
+
+    /// <summary>The handler as the program has it, for errors.</summary>
+    string Signature { get; }
+
+    /// <inheritdoc cref="ActorContext.Exists"/>
+    bool Exists { get; }
+
+    /// <summary>Whether the activation for a query would have started a timer.</summary>
+    bool WantsTimers { get; set; }
+
+    /// <summary>Logs work outside the handlers of the group.</summary>
+    Action<Exception> OnLateWork { get; }
 
     ActorAddress? Sender { get; }
 
@@ -267,6 +337,9 @@ internal interface IHandlerScope
 
     /// <exception cref="ActorDefinitionException">The handler is not asynchronous.</exception>
     IActorClient Actors { get; }
+
+    /// <summary>Logs, once, that work which the handler has left running was refused or has failed.</summary>
+    void ReportLate(string why);
 
     /// <summary>Whether a client is one of this handler's actors, so that its calls are the handler's.</summary>
     bool Owns(IActorClient client);

@@ -12,7 +12,7 @@ public sealed class ActorRefusedException(string message) : Exception(message)
 
 /// <summary>
 /// A handler failed with an exception that is not an <see cref="ActorRefusedException"/>: a defect of the actor. The state is
-/// unchanged. The node's log contains the exception.
+/// unchanged. <see cref="Exception.InnerException"/> is a copy of the handler's exception, and the node's log has its stack.
 /// </summary>
 public sealed class ActorFailedException : Exception
 {

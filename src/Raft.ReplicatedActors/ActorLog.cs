@@ -82,6 +82,12 @@ internal static partial class ActorLog
     [LoggerMessage(73, LogLevel.Error, "This build can't use some data of {Group}, and leaves it alone. {Why}")]
     public static partial void Misread(ILogger log, string group, string why);
 
+    [LoggerMessage(100, LogLevel.Error, "Work outside the handlers of {Group} has no effect.")]
+    public static partial void LateWork(ILogger log, Exception exception, string group);
+
+    [LoggerMessage(101, LogLevel.Warning, "{Why} This is logged once.")]
+    public static partial void FieldsReset(ILogger log, string why);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

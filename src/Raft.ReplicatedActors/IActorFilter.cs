@@ -12,13 +12,14 @@ namespace Raft.ReplicatedActors;
 /// </example>
 public interface IActorFilter
 {
-    /// <summary>Runs in the caller's process, around a command or query that somebody awaits.</summary>
+    /// <summary>Runs in the caller's process, around a command or query that somebody awaits, a watch or a listing.</summary>
     /// <param name="message">The message and its receiver.</param>
     /// <param name="proceed">Sends the message, and ends when the caller can have the result.</param>
     Task OnOutgoingAsync(ActorMessage message, Func<Task> proceed) => proceed();
 
     /// <summary>
-    /// Runs around a handler and within its time limit, also for messages of actors and reminders. An exception counts as the
+    /// Runs around a handler and within its time limit, also for messages of actors and reminders, and before a watch or
+    /// a listing is answered. An exception counts as the
     /// handler's: the state is unchanged, and an <see cref="ActorRefusedException"/> reaches the caller. Commands skip it
     /// while a member of their group runs a release without filters.
     /// </summary>
@@ -29,11 +30,14 @@ public interface IActorFilter
 
 /// <summary>A command or query on its way to an actor.</summary>
 /// <param name="Actor">The class of the actor; in a client that knows only its interface, that interface.</param>
-/// <param name="Name">The name of the actor.</param>
+/// <param name="Name">The name of the actor; for a listing, the prefix.</param>
 /// <param name="Body">The command or query.</param>
 public sealed record ActorMessage(Type Actor, string Name, object Body)
 {
-    /// <summary>The method of the actor's interface, whose arguments are the properties of the body; null for a record.</summary>
+    /// <summary>
+    /// The method of the actor's interface, whose arguments are the properties of the body; null for a record. For a watch or a
+    /// listing it is <c>WatchAsync</c> or <c>ListAsync</c> of <see cref="IActorClient"/>.
+    /// </summary>
     public MethodInfo? Method { get; init; }
 
     /// <summary>

@@ -15,4 +15,9 @@ internal interface IStateCodec : IRaftCodec
     /// <summary>Writes a state, with what <see cref="ReadState"/> did not know of its predecessor.</summary>
     /// <exception cref="ActorDefinitionException">It would not be read as it was written.</exception>
     ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown);
+
+    /// <summary>Whether no code can change a state that this codec has read.</summary>
+    /// <param name="declared">The type as which it was read.</param>
+    /// <param name="state">The state.</param>
+    bool IsImmutable(Type declared, object state);
 }

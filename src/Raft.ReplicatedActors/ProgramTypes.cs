@@ -33,6 +33,15 @@ internal sealed class ProgramTypes
         .Where(type => !type.ContainsGenericParameters)
         .Distinct();
 
+    /// <summary>Returns the types of a local name, as in <see cref="StoredName.Local"/>, that some assemblies know.</summary>
+    public static IEnumerable<Type> WithLocalName(string local, params IEnumerable<Assembly> assemblies) => assemblies.Distinct()
+        .Where(assembly => assembly != typeof(object).Assembly && !assembly.IsDynamic)
+        .Select(assembly => Known.GetOrAdd(assembly, static unknown => new(unknown)))
+        .SelectMany(types => types._declared.Value.Select(alike => alike.Key)
+            .Where(name => StoredName.LocalOf(name.Split('`')[0]) == local.Split('<')[0]).SelectMany(types.Named))
+        .Where(type => !type.ContainsGenericParameters && StoredName.LocalOf(StoredName.Of(type).Local) == local)
+        .Distinct();
+
     private static ILookup<string, Type> Read(Assembly assembly, params int[] tables) => tables
         .SelectMany(table => Rows(assembly.ManifestModule, table))
         .ToLookup(row => row.Name, row => row.Type, StringComparer.Ordinal);

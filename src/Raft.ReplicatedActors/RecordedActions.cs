@@ -7,6 +7,12 @@ namespace Raft.ReplicatedActors;
 internal class RecordedAction(ActorAction action)
 {
     public virtual ActorAction Action => action;
+
+    /// <summary>Whether it is the call of a one-way method, which a later command to the same actor must not overtake.</summary>
+    public bool IsOneWayCall { get; set; }
+
+    /// <summary>Whether it was sent ahead of such a command, and so does not leave with the commit.</summary>
+    public bool IsSent { get; set; }
 }
 
 /// <summary>The actions of one handler, in order. Thread-safe.</summary>
@@ -39,6 +45,22 @@ internal sealed class RecordedActions : IReadOnlyList<ActorAction>
         lock (_actions)
         {
             if (!_isClosed) _actions.Add(action);
+            return !_isClosed;
+        }
+    }
+
+    /// <summary>Returns the actions so far.</summary>
+    public RecordedAction[] Copy()
+    {
+        lock (_actions) return [.. _actions];
+    }
+
+    /// <returns>False if the list is closed, and then the action stays as it is.</returns>
+    public bool TryMark(RecordedAction action, bool isSent)
+    {
+        lock (_actions)
+        {
+            if (!_isClosed) action.IsSent = isSent;
             return !_isClosed;
         }
     }

@@ -9,6 +9,10 @@ public abstract class ReplicatedActor
     private ActorContext? _context;
     private volatile IHandlerScope? _handler;
 
+    /// <summary>Logs work outside the handlers; null until a node has run one, and in a unit test.</summary>
+    private Action<Exception>? _onLateWork;
+    private bool _hasLoggedLateWork;
+
     /// <summary>
     /// The context of the command or query that is being handled: the actor's name, the date, other actors, reminders and events.
     /// A unit test can set it.
@@ -18,9 +22,9 @@ public abstract class ReplicatedActor
     {
         // Work that an earlier handler has left behind must not act in the name of the current one.
         get => (_handler is { } own ? RunningHandler.Current ?? own : null)?.Context ?? _context
-            ?? throw new InvalidOperationException(
+            ?? throw (_onLateWork is not null && Unreadable is null ? Late(nameof(Context)) : new InvalidOperationException(
                 $"{GetType().Name} has a Context only while it handles a call: move the code from the constructor or "
-                + "NewState to OnActivateAsync, or set Context in a unit test.");
+                + "NewState to OnActivateAsync, or set Context in a unit test."));
         init => _context = value;
     }
 
@@ -37,6 +41,12 @@ public abstract class ReplicatedActor
 
     /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>
     internal ActorFailedException? Unreadable { get; private protected set; }
+
+    /// <summary>Whether the calling code does not belong to the handler that is using this object.</summary>
+    private protected bool IsLate => _onLateWork is not null && (_handler is not { } own || RunningHandler.Current != own);
+
+    /// <summary>Whether every node runs the handlers, which must then behave as in db5aba17.</summary>
+    private protected bool IsReplayed => _context is { IsReplayed: true };
 
     /// <summary>
     /// Runs as a part of the first command or query that this object handles, with the state loaded. Use it to fill
@@ -67,7 +77,14 @@ public abstract class ReplicatedActor
     }
 
     /// <summary>A handler begins to use this object; null when it has returned.</summary>
-    internal void Enter(IHandlerScope? handler) => _handler = handler;
+    internal void Enter(IHandlerScope? handler) => (_handler, _onLateWork) = (handler, handler?.OnLateWork ?? _onLateWork);
+
+    /// <summary>The handler of the command by which a query has an actor start its timers.</summary>
+#pragma warning disable CA1822 // A handler is a method of its actor.
+    internal void Activate()
+#pragma warning restore CA1822
+    {
+    }
 
     /// <summary>The same for a handler that runs on every node.</summary>
     internal void EnterReplayed(ActorContext context) => _context = context;
@@ -84,6 +101,16 @@ public abstract class ReplicatedActor
     internal abstract void Withhold(ActorFailedException why);
 
     internal abstract ReadOnlyMemory<byte> Save(IRaftCodec codec);
+
+    /// <summary>Returns the exception for work outside the handlers, and logs the first one.</summary>
+    private protected InvalidOperationException Late(string member)
+    {
+        var why = $"{GetType().Name} uses its {member} outside its handlers"
+            + (RunningHandler.Current is { IsEnded: true } ended ? $", in work that {ended.Signature} has left running" : "")
+            + ", where nothing is stored: await the work, or have it call the actor.";
+        if (!Interlocked.Exchange(ref _hasLoggedLateWork, true)) _onLateWork!(LateWork.Here(why));
+        return new InvalidOperationException(why);
+    }
 }
 
 /// <summary>
@@ -127,37 +154,78 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     private bool _hasState;
     private object? _unknownMembers;
 
+    /// <summary>The state as it was last read or written.</summary>
+    private volatile StoredState? _stored;
+
     /// <summary>The state. A new actor has <see cref="NewState"/>.</summary>
+    /// <exception cref="InvalidOperationException">The calling code does not belong to the handler that is running.</exception>
     protected TState State
     {
-        get => _hasState ? _state! : State = Unreadable is { } why ? throw why : NewState();
-        set => (_state, _hasState) = (value, value is not null);
+        get => IsLate ? ReadLate() : Own;
+        set
+        {
+            if (!IsLate) Own = value;
+            else Refuse();
+        }
     }
+
+    private TState Own
+    {
+        get => _hasState ? _state! : Own = Unreadable is { } why ? throw why : NewState();
+        set => (_state, _hasState) = (value, value is not null || MayBeNull);
+    }
+
+    private bool MayBeNull => DefaultState<TState>.MayBeNullIn(GetType()) && !IsReplayed;
 
     /// <summary>
     /// Creates the state of a new actor: by default with the constructor whose parameters are all optional, or as zero or empty.
+    /// If the actor declares its state as nullable, it is null.
     /// </summary>
-    protected virtual TState NewState() => DefaultState<TState>.Create();
+    protected virtual TState NewState() => MayBeNull ? default! : DefaultState<TState>.Create();
 
     internal sealed override Type StateType => typeof(TState);
 
     internal sealed override object? CurrentState => _hasState ? _state : null;
 
-    internal sealed override void RequireState() => _ = State;
+    internal sealed override void RequireState() => _ = Own;
 
-    internal sealed override void Load(IRaftCodec codec, ReadOnlyMemory<byte> state) =>
-        (State, _unknownMembers) = codec is IStateCodec states
+    internal sealed override void Load(IRaftCodec codec, ReadOnlyMemory<byte> state)
+    {
+        (Own, _unknownMembers) = codec is IStateCodec states
             ? (states.ReadState<TState>(state, out var unknown), unknown)
             : (codec.Read<TState>(new ReadOnlySequence<byte>(state)), null);
+        _stored ??= new StoredState(codec, state);
+    }
 
-    internal sealed override void Adopt(object state) => (State, _unknownMembers) = ((TState)state, null);
+    internal sealed override void Adopt(object state) => (Own, _unknownMembers) = ((TState)state, null);
 
     internal sealed override void Withhold(ActorFailedException why) => (_state, _hasState, Unreadable) = (default, false, why);
 
     internal sealed override ReadOnlyMemory<byte> Save(IRaftCodec codec)
     {
-        if (codec is not IStateCodec states) return codec.Write(State);
+        if (codec is not IStateCodec states) return codec.Write(Own);
         RequireUnchangedFields?.Invoke();
-        return states.WriteState(State, _unknownMembers);
+        return (_stored = new StoredState(codec, states.WriteState(Own, _unknownMembers))).Bytes;
     }
+
+    /// <summary>
+    /// Reading a state that can't change loses nothing. Such work gets a copy, and so does work whose exception would end the
+    /// process.
+    /// </summary>
+    private TState ReadLate()
+    {
+        if (Unreadable is { } why) throw why;
+        var stored = _stored;
+        var copy = stored is null ? NewState() : stored.Codec.Read<TState>(new ReadOnlySequence<byte>(stored.Bytes));
+        if (copy is not null && (stored?.Codec as IStateCodec)?.IsImmutable(typeof(TState), copy) != true) Refuse();
+        return copy;
+    }
+
+    private void Refuse()
+    {
+        var refusal = (Exception?)Unreadable ?? Late(nameof(State));
+        if (Unreadable is not null || LateWork.IsInTask()) throw refusal;
+    }
+
+    private sealed record StoredState(IRaftCodec Codec, ReadOnlyMemory<byte> Bytes);
 }

@@ -13,6 +13,9 @@ public sealed class ActorGenerator : IIncrementalGenerator
 {
     private const string Attributes = $"global::{ActorSymbols.Namespace}";
 
+    /// <summary>Marks the simulation's assembly, whose actors no service that references it should host.</summary>
+    private const string KeepsActors = "Raft.KeepsActors";
+
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
@@ -56,12 +59,28 @@ public sealed class ActorGenerator : IIncrementalGenerator
             .GroupBy(one => one.Name, one => one.Method)
             .Where(overloads => overloads.All(method => Waiting.NeverWaits(method, compilation, cancellationToken)))
             .Select(overloads => $", \"{overloads.Key}\"");
-        return $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(actor)}){string.Concat(synchronous)})]\n";
+        return $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(actor)}){string.Concat(synchronous)})]\n"
+            + MistakesOf(actor, compilation);
+    }
+
+    private static string MistakesOf(INamedTypeSymbol actor, Compilation compilation)
+    {
+        var calls = actor.AllCalls().Select(call => (call.Name, Method: actor.ImplementationOf(call)));
+        var handlers = actor.AndBases().SelectMany(one => one.GetMembers("Handle")).OfType<IMethodSymbol>()
+            .Where(method => method.Parameters.Length > 0)
+            .Select(method => (Name: $"Handle({method.Parameters[0].Type.Name})", Method: (IMethodSymbol?)method));
+        return string.Concat(
+            from handler in calls.Concat(handlers).GroupBy(one => one.Name, one => one.Method)
+            let mistakes = handler.Select(method => StructCopies.MistakeIn(method, compilation, [])).ToArray()
+            where mistakes.All(mistake => mistake is not null)
+            select $"[assembly: {Attributes}.ActorMistake(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\", "
+                + $"{SymbolDisplay.FormatLiteral($"{mistakes[0]}.", quote: true)})]\n");
     }
 
     private static string ReferencesOf(Compilation compilation) => string.Concat(
         from assembly in compilation.SourceModule.ReferencedAssemblySymbols
         where assembly.GetAttributes().Any(one => one.AttributeClass.IsNamed(ActorSymbols.Namespace, "ActorClassAttribute")
             || one.AttributeClass.IsNamed(ActorSymbols.Namespace, "ActorAssemblyAttribute"))
+        where !assembly.Attributes("AssemblyMetadata").Any(one => one.ConstructorArguments[0].Value is KeepsActors)
         select $"[assembly: {Attributes}.ActorAssembly({SymbolDisplay.FormatLiteral(assembly.Name, quote: true)})]\n");
 }

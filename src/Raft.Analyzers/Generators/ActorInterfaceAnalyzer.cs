@@ -13,7 +13,8 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
-        InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale,
+        InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
+        InterfaceRules.SeveralCalls, InterfaceRules.Copy,
     ];
 
     /// <inheritdoc/>
@@ -29,6 +30,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
             start.RegisterOperationBlockAction(ExamineRandomness);
             start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
+            LostWorkCheck.Register(start);
         });
     }
 
@@ -67,9 +69,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     private static void ExamineState(OperationAnalysisContext context)
     {
         var reference = (IMemberReferenceOperation)context.Operation;
-        if (reference.Member is not { Name: "State" } state
-            || !state.ContainingType.IsNamed("Raft.ReplicatedActors", "ReplicatedActor"))
-            return;
+        if (!reference.Member.IsOfActor("State")) return;
         while (reference.Parent is IMemberReferenceOperation outer && outer.Instance == reference && !reference.IsWritten())
             reference = outer;
         if (reference.IsWritten() && context.ContainingSymbol is IMethodSymbol method && CallOf(method)?.IsReadOnly() == true)
@@ -97,13 +97,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     }
 
     private static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
-        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !IsStored(call);
-
-    /// <summary>A call in a lambda that the library takes, as <c>Tell</c> does, is sent only after the commit.</summary>
-    private static bool IsStored(IOperation? operation) => operation is not null
-        && ((operation is IDelegateCreationOperation { Parent.Parent: IInvocationOperation taker }
-                && taker.TargetMethod.ContainingAssembly.Name == "Raft.ReplicatedActors")
-            || IsStored(operation.Parent));
+        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();
 
     private static (string Source, string Instead)? RandomSourceOf(IOperation operation) => operation switch
     {

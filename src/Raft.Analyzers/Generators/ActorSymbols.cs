@@ -20,6 +20,16 @@ internal static class ActorSymbols
     public static bool IsActorClass(this INamedTypeSymbol type) =>
         type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors", "ReplicatedActor"));
 
+    /// <summary>Whether it is a member that every actor inherits.</summary>
+    public static bool IsOfActor(this ISymbol member, string name) =>
+        member.Name == name && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ReplicatedActor");
+
+    /// <summary>A call in a lambda that the library takes, as <c>Tell</c> does, is sent only after the commit.</summary>
+    public static bool IsStored(this IOperation? operation) => operation is not null
+        && ((operation is IDelegateCreationOperation { Parent.Parent: IInvocationOperation taker }
+                && taker.TargetMethod.ContainingAssembly.Name == "Raft.ReplicatedActors")
+            || IsStored(operation.Parent));
+
     public static bool IsToken(this IParameterSymbol parameter) =>
         parameter.Type.IsNamed("System.Threading", "CancellationToken");
 

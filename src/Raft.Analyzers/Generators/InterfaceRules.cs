@@ -29,6 +29,15 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Stale =
         New("RAFT019", "A read-only method reads a field that commands change", DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor Unawaited =
+        New("RAFT020", "An actor leaves work running after its handler", DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor SeveralCalls =
+        New("RAFT021", "A lambda that stands for a message does more than one call", DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor Copy =
+        New("RAFT022", "A call changes a copy of a struct in the state", DiagnosticSeverity.Warning);
+
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
             helpLinkUri: "docs/actors/interfaces.md#diagnostics");

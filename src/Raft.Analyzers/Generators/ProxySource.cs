@@ -79,9 +79,14 @@ internal static class ProxySource
                 + (method.Parameters.Take(one.Ordinal + 1).Any(first => first.IsOptional) ? $" = {DefaultOf(one)}" : ""));
         return $"    /// <summary>A call of {method.Name}.</summary>\n"
             + $"    [{Library}.StoredName(\"{method.StoredName()}\")]\n"
+            + string.Concat(method.Attributes("FormerMember").Select(FormerOf))
             + $"    public sealed record {method.MessageName()}({string.Join(", ", values)})\n"
             + $"        : {Library}.{(method.IsReadOnly() ? "IQuery" : "ICommand")}{result};\n\n";
     }
+
+    private static string FormerOf(AttributeData former) => former.ConstructorArguments.FirstOrDefault().Value is string name
+        ? $"    [{Library}.FormerMember({SymbolDisplay.FormatLiteral(name, quote: true)})]\n"
+        : "";
 
     /// <summary>A call that was stored before the parameter existed gets its default value, as a caller's would.</summary>
     private static string DefaultOf(IParameterSymbol parameter)

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -17,8 +18,22 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
 
     private IDisposable? _scheduled;
     private TimeSpan _backoff;
+    private bool _hasTicked;
 
     public bool IsStopped { get; private set; }
+
+    /// <summary>The handler of a timer that calls a method; null if the catalog has it.</summary>
+    public MessageHandler? Handler => change.Handler;
+
+    /// <summary>Activates an actor that was only queried, by a single tick, so that its timers start.</summary>
+    public static void Activate(Decider decider, ActorKind kind, string name)
+    {
+        if (decider.Activations.Find(ActorKey.Of(kind.Name, name)) is not null || decider.IsFull) return;
+        var handler = OwnHandler.Calling(kind, method: null);
+        var call = new Call { Kind = kind.Name, Name = name, Type = handler.Name, IfExists = true };
+        var once = new TimerChange(handler.Name, Period: default, call) { Handler = handler };
+        decider.Submit(call, command: null, timer: new ActivationTimer(decider, once));
+    }
 
     /// <summary>Starts and stops the timers of a job that has taken effect.</summary>
     public static void OnApplied(ActorJob job)
@@ -40,9 +55,11 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     /// <param name="hasFailed">Whether the handler of the last one has failed.</param>
     public void Await(bool hasFailed = false)
     {
-        var pause = hasFailed && _backoff > change.Period ? _backoff : change.Period;
+        var pause = !_hasTicked ? change.DueTime ?? change.Period
+            : hasFailed && _backoff > change.Period ? _backoff
+            : change.Period;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
-        if (!IsStopped) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
+        if (!IsStopped && change.Period > TimeSpan.Zero) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
     }
 
     private static void Change(ActorJob job, List<TimerChange> changes)
@@ -59,7 +76,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
 
     private void Tick()
     {
-        var call = change.Call!;
+        (var call, _hasTicked) = (change.Call!, true);
         var lacksSpace = decider.IsFull && !decider.Scheduler.Catalog.FreesSpace(call);
         if (lacksSpace || decider.Submit(call, command: null, timer: this) is null) Await();
     }
@@ -75,4 +92,11 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
 /// <param name="Name">The timer's name.</param>
 /// <param name="Period">The time between its ticks.</param>
 /// <param name="Call">The command of each tick; null to stop it.</param>
-internal sealed record TimerChange(string Name, TimeSpan Period, Call? Call);
+internal sealed record TimerChange(string Name, TimeSpan Period, Call? Call)
+{
+    /// <inheritdoc cref="StartTimer.DueTime"/>
+    public TimeSpan? DueTime { get; init; }
+
+    /// <inheritdoc cref="ActivationTimer.Handler"/>
+    public MessageHandler? Handler { get; init; }
+}

@@ -193,7 +193,11 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     {
         if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
         var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
-        if (call is null) return !node.Slots.Admits(pending, parsed);
+        var filtered = FilteredQuery.Of(parsed, pending, node.Scheduler, node.Queries);
+        if (call is null && !node.Slots.Admits(pending, parsed)) return true;
+        if (call is null) filtered?.Answer(Query(query));
+        if (call is null) return filtered is not null;
+        pending = filtered ?? pending;
         if (_store.Groups == _catalog.Groups && _store.Placement.ProblemOf(call) is { } problem) pending.Refuse(problem);
         else if (!node.Slots.AreRepaired(pending.Cluster)) Redirects.Send(new Redirect(), pending.Refuse);
         else if (!node.Slots.Admits(pending, call.Kind, call.Name)) return true;
@@ -222,8 +226,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     {
         var scheduler = new ActivationScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
         var shapes = new ShapeWatch(scheduler, _store.Shapes, _store.Inboxes);
-        var polls = new EventPolls(_store.Events, turns);
-        _node = (scheduler, new Queries(scheduler, _store, _maxActive), polls, new SlotGate(scheduler, _store), shapes);
+        var polls = new EventPolls(_store.Events, turns, _catalog.HasLostEvent);
+        var queries = new Queries(scheduler, _store, _maxActive) { OnTimersWanted = (kind, name) => _term?.Activate(kind, name) };
+        _store.Shapes.IsOnlyGroup = () => _store.Groups <= 1 && _host.Group is null or 0 && _store.Slots.Moves == 0;
+        _node = (scheduler, queries, polls, new SlotGate(scheduler, _store), shapes);
         shapes.Begin();
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);

@@ -16,6 +16,9 @@ internal sealed class CallHold : IHeldCalls
 
     /// <summary>Wakes the handlers that wait to begin, by their actors.</summary>
     private readonly Dictionary<string, TaskCompletionSource> _waiting = [];
+    /// <summary>The jobs that wait until messages in the outbox are delivered, once for each such call.</summary>
+    private readonly List<HandlerJob> _awaitingEffects = [];
+
     private TaskCompletionSource? _opened;
     private bool _isFrozen;
 
@@ -31,6 +34,14 @@ internal sealed class CallHold : IHeldCalls
     public bool IsOn => Volatile.Read(ref _opened) is not null;
 
     public bool MayHavePredecessor => _mayHavePredecessor;
+
+    public bool NeedsEffects
+    {
+        get
+        {
+            lock (_lock) return !_isFrozen && _awaitingEffects.Exists(job => IsNeeded(job.Key));
+        }
+    }
 
     /// <summary>Whether slots are leaving the group. Snapshots of two groups could then have them twice, or not at all.</summary>
     public bool IsMoving
@@ -106,6 +117,13 @@ internal sealed class CallHold : IHeldCalls
         }
     }
 
+    /// <summary>A job waits for the outbox, until the result is disposed.</summary>
+    public IDisposable AwaitEffects(HandlerJob job)
+    {
+        lock (_lock) _awaitingEffects.Add(job);
+        return new EffectsAwaited(this, job);
+    }
+
     /// <summary>The decision of a job is applied, or never will be.</summary>
     public void Leave(HandlerJob job)
     {
@@ -159,4 +177,12 @@ internal sealed class CallHold : IHeldCalls
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private bool IsNeeded(string actor) => _unfinished.Any(job => job.Key == actor);
+
+    private sealed class EffectsAwaited(CallHold hold, HandlerJob job) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (hold._lock) hold._awaitingEffects.Remove(job);
+        }
+    }
 }

@@ -98,7 +98,11 @@ internal static class Changes
             case SetReminderEvery every:
                 change.Steps.Add(DatedReminders.Set(every.Reminder, job.UtcNow + every.Period, every.Period, own!));
                 break;
-            case StartTimer start: (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, own)); break;
+            case TellActor when written.IsSent: break;
+            case StartTimer start:
+                (job.TimerChanges ??= []).Add(
+                    new TimerChange(start.Timer, start.Period, own) { DueTime = start.DueTime, Handler = written.TimerHandler });
+                break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
             case PublishEvent:

@@ -109,7 +109,9 @@ internal sealed class Decider
     {
         if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true) return null;
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
-        var found = Scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
+        var found = timer?.Handler is { } own
+            ? (Scheduler.Catalog.Find(call.Kind)!, own)
+            : Scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
         if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
         var job = new ActorJob(this, activation, call, found)

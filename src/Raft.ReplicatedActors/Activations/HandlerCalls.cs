@@ -30,6 +30,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private List<SentCall>? _sent;
     private Dictionary<(string Key, string Type), int>? _counts;
     private CallJournal? _journal;
+    private MessageOrder? _order;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
@@ -46,15 +47,15 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        ReadAsync<TResult>(SendAsync<TActor>(name, command, key, consistency: null, cancellationToken));
+        AwaitAsync<TActor, TResult>(name, command, key, consistency: null, cancellationToken);
 
     public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor => SendAsync<TActor>(name, command, key, consistency: null, cancellationToken);
+        where TActor : ReplicatedActor => AwaitAsync<TActor, NoResult>(name, command, key, consistency: null, cancellationToken);
 
     public Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        ReadAsync<TAnswer>(SendAsync<TActor>(name, query, key: null, consistency, cancellationToken));
+        AwaitAsync<TActor, TAnswer>(name, query, key: null, consistency, cancellationToken);
 
     public Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
@@ -73,25 +74,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
         throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");
 
-    public async Task<ReadOnlyMemory<byte>> CallAsync(
-        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
-    {
-        var isCommand = consistency is null;
-        Admit(call, isCommand);
-        var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
-        var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
-        Note(awaited, isBegun: true);
-        try
-        {
-            return job is ActorJob { Transaction: { } transaction } caller
-                ? Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
-                : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
-        }
-        finally
-        {
-            Note(awaited, isBegun: false);
-        }
-    }
+    public Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
+        CallAsync(call, key, consistency, keepsOrder: consistency is null, cancellationToken);
 
     public Task<ActorWaits> GetWaitsAsync(string key) => job.Scheduler.Host.Calls().GetWaitsAsync(key);
 
@@ -112,6 +97,43 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     {
         lock (_lock) return _sent is null ? [] : [.. _sent];
     }
+
+    private async Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, bool keepsOrder, CancellationToken cancellationToken)
+    {
+        var isCommand = consistency is null;
+        Admit(call, isCommand);
+        var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
+        var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
+        Note(awaited, isBegun: true);
+        try
+        {
+            if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
+                await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
+            return job is ActorJob { Transaction: { } transaction } caller
+                ? Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
+                : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
+        }
+        catch (Exception e) when (job.IsEnded && !cancellationToken.IsCancellationRequested)
+        {
+            job.ReportLate($"Its call of {call.Type} has failed, and nobody waits for it: {e.Message}");
+            throw;
+        }
+        finally
+        {
+            Note(awaited, isBegun: false);
+        }
+    }
+
+    private MessageOrder OrderOf(ActorJob sender) => LazyInitializer.EnsureInitialized(ref _order, () => new MessageOrder(
+        sender,
+        message => CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None),
+        async time =>
+        {
+            _obstacle = "Its call waited for earlier messages to the same actor.";
+            await PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
+            RequireOpen();
+        }));
 
     private void Note(string? awaited, bool isBegun)
     {
@@ -163,10 +185,18 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             : CallAsync(call.InRequest(), key, consistency, stop);
     }
 
-    private async Task<T> ReadAsync<T>(Task<ReadOnlyMemory<byte>> sent)
+    private async Task<T> AwaitAsync<TActor, T>(
+        string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var result = await sent.ConfigureAwait(true);
-        return job.Scheduler.Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
+        try
+        {
+            var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
+            return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
+        }
+        catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
+        {
+            throw own;
+        }
     }
 
     /// <summary>A query outside a transaction reads committed state and waits for no handler, so it closes no cycle.</summary>
@@ -194,8 +224,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     private void RequireOpen()
     {
-        if (job.IsEnded)
-            throw new OperationCanceledException($"The handler of {job.Call.Type} has ended, so it can't call actors.");
+        if (!job.IsEnded) return;
+        var why = $"The handler of {job.Call.Type} has ended, so it can't call actors.";
+        job.ReportLate(why);
+        throw new OperationCanceledException(why);
     }
 
     private Task<Outcome> JoinAsync(ActorJob caller, Transaction transaction, Call call, bool isCommand)

@@ -39,6 +39,8 @@ internal abstract class HandlerJob(
     private ActorInstance? _given;
     private ActorContext? _context;
     private volatile bool _isActivating;
+    private volatile ActorDefinitionException? _droppedCall;
+    private bool _hasReportedLate;
 
     public ActivationScheduler Scheduler => scheduler;
 
@@ -81,6 +83,14 @@ internal abstract class HandlerJob(
 
     public Type ActorClass => Kind.Actor;
 
+    public string Signature => Handler.Signature;
+
+    public bool Exists => Before is not null;
+
+    public bool WantsTimers { get; set; }
+
+    public Action<Exception> OnLateWork => scheduler.OnLateWork;
+
     public ActorAddress? Sender => (call.Chain.Count > 0 ? call.Chain[^1] : call.Sender) is { Length: > 0 } sender
         && ActorKey.Parse(sender) is var (kind, name)
             ? new ActorAddress(kind, name)
@@ -91,10 +101,15 @@ internal abstract class HandlerJob(
         get
         {
             var context = Volatile.Read(ref _context) ?? LazyInitializer.EnsureInitialized(ref _context, NewContext);
-            return context != Unused ? context : throw new InvalidOperationException(
-                $"The handler of the actor '{call.Name}' has ended, so its context can't be used: await the task in it.");
+            if (context != Unused) return context;
+            var why = $"The handler of the actor '{call.Name}' has ended, so its context can't be used: await the task in it.";
+            ReportLate(why);
+            throw new InvalidOperationException(why);
         }
     }
+
+    /// <summary>What the handler has asked for so far; null if it has no context.</summary>
+    public RecordedActions? Recorded => Volatile.Read(ref _context)?.Recorded;
 
     /// <summary>Once the job has ended: whether the handler may have seen the date.</summary>
     public bool HadContext => Handler.NeedsContext || (_context is not null && _context != Unused);
@@ -121,8 +136,17 @@ internal abstract class HandlerJob(
     /// <summary>The calls of an asynchronous handler; null for another one.</summary>
     public HandlerCalls? Calls => Volatile.Read(ref _calls);
 
-    public IActorClient Actors => Calls ?? throw new ActorDefinitionException(
-        $"{Kind.Name}.{Handler.Signature} calls another actor, so it must return a task and await the call; or use Tell.");
+    /// <summary>The exception may end in a task that nobody awaits, so the handler fails with it too.</summary>
+    public IActorClient Actors
+    {
+        get
+        {
+            if (Calls is { } calls) return calls;
+            var why = $"{Kind.Name}.{Signature} calls another actor, so it must return a task and await the call; or use Tell.";
+            if (IsEnded) ReportLate(why);
+            throw _droppedCall = new ActorDefinitionException(why);
+        }
+    }
 
     public CancellationToken CancellationToken
     {
@@ -168,9 +192,10 @@ internal abstract class HandlerJob(
         var outer = RequestContext.Exchange(null);
         try
         {
+            RunningHandler.Current = this;
             var actor = Activate(ref instance);
-            var result = Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded());
-            handled = Succeed(actor, TakeContext(), result);
+            instance!.TakeInherited();
+            handled = Finish(instance, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded()));
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
@@ -181,6 +206,7 @@ internal abstract class HandlerJob(
 
         // What the handler has set must not reach the next one on this thread.
         RequestContext.Exchange(outer);
+        RunningHandler.Current = null;
         Return(handled, instance);
         return null;
     }
@@ -190,7 +216,11 @@ internal abstract class HandlerJob(
 
     /// <summary>Ends the job as a failure instead of running it. For a runner.</summary>
     /// <param name="why">A sentence for the caller.</param>
-    public void Fail(string why) => Return(new Handled(Outcomes.Failed(why)), _given);
+    public void Fail(string why)
+    {
+        scheduler.End(_given);
+        Return(new Handled(Outcomes.Failed(why)), instance: null);
+    }
 
     /// <summary>Stops waiting for the handler: the job fails, and its token is cancelled. Thread-safe.</summary>
     /// <param name="why">A sentence for the caller.</param>
@@ -205,6 +235,13 @@ internal abstract class HandlerJob(
 
     public bool Owns(IActorClient client) =>
         scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
+
+    /// <summary>An abandoned handler is reported as that.</summary>
+    public void ReportLate(string why)
+    {
+        if (!IsAbandoned && !Interlocked.Exchange(ref _hasReportedLate, true))
+            OnLateWork(LateWork.Here($"{call.Kind}.{Signature} has left work running. {why}"));
+    }
 
     public abstract CommandContext NewCommandContext();
 
@@ -240,12 +277,11 @@ internal abstract class HandlerJob(
                 AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
             }
 
-            var actor = Activate(ref instance);
+            if (Handler is not OwnHandler { IsCommand: false }) Activate(ref instance);
             var result = scheduler.Host.Filters.IsEmpty
-                ? await HandleAsync(instance!).ConfigureAwait(true)
-                : await FilterAsync(instance!).ConfigureAwait(true);
-            handled = Succeed(actor, TakeContext(), result);
-            instance!.IsActivated = true;
+                ? await HandleAsync(instance).ConfigureAwait(true)
+                : await FilterAsync(instance).ConfigureAwait(true);
+            handled = instance is null ? new Handled(Outcomes.Done(result)) : Finish(instance, result);
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
@@ -261,13 +297,19 @@ internal abstract class HandlerJob(
         Return(handled, instance);
     }
 
-    private Task<ReadOnlyMemory<byte>> FilterAsync(ActorInstance instance) => scheduler.Host.Filters.IncomingAsync(
-        Kind.Describe(call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory)) with { Sender = Sender },
+    private Task<ReadOnlyMemory<byte>> FilterAsync(ActorInstance? instance) => scheduler.Host.Filters.IncomingAsync(
+        new ActorMessage(Kind.Actor, call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory))
+        {
+            Method = Handler.Declared,
+            Sender = Sender,
+        },
         () => HandleAsync(instance).AsTask());
 
-    private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance instance)
+    private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance? instance)
     {
+        if (instance is null) return default;
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
+        instance.TakeInherited();
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
         return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
             .ConfigureAwait(true);
@@ -282,16 +324,26 @@ internal abstract class HandlerJob(
         _isActivating = false;
 
         // A query sees only what is committed, whether its object is new or not.
-        instance.Loaded = null;
+        (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
         if (IsQuery && Before is { } before) Load(instance, before);
+    }
+
+    /// <summary>The state is out of the handler's reach before it is written, so that no later change goes unnoticed.</summary>
+    private Handled Finish(ActorInstance instance, ReadOnlyMemory<byte> result)
+    {
+        instance.Actor.Enter(null);
+        var handled = _droppedCall is { } dropped ? throw dropped : Succeed(instance.Actor, TakeContext(), result);
+        instance.IsActivated = true;
+        return handled;
     }
 
     /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
     private ReplicatedActor Activate(ref ActorInstance? instance)
     {
         RequireShapeOfMessage();
-        if (Before is null && scheduler.Catalog.Shapes.WhyItSeemsRenamed(Kind, scheduler.Shapes.History) is { } renamed)
+        if (Before is null && scheduler.Shapes.HeldKinds.TryGetValue(Kind, out var renamed))
             throw Outcomes.Unreadable(renamed).ToException();
+        if (!IsQuery && Handler.Method.Mistake is { } mistake) throw new ActorDefinitionException(mistake);
         if (Before is null && instance is not null)
         {
             scheduler.End(instance);
@@ -334,11 +386,14 @@ internal abstract class HandlerJob(
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
-        if (!IsAbandoned) scheduler.OnFailure(failure, key);
-        else if (failure is ThreadInterruptedException)
+        if (!IsAbandoned && !HandlerExceptions.IsDeclared(failure, Handler)) scheduler.OnFailure(failure, key);
+        else if (IsAbandoned && failure is ThreadInterruptedException)
             scheduler.OnFailure(
                 new TimeoutException($"The handler of {call.Type} was blocked here after its time.", failure), key);
         var outcome = passed is null ? Outcomes.Failed(Kind.Name, failure) : Outcomes.Failed(passed.Failed);
+        outcome.Thrown = passed is null && failure is not ActorDefinitionException
+            ? HandlerExceptions.Describe(failure)
+            : passed?.Thrown;
         outcome.Setback = passed?.Setback ?? (IsReadable() ? Setback.None : Setback.Unsupported);
         return new Handled(outcome) { Error = passed is null ? $"{failure.GetType().Name}: {failure.Message}" : null };
     }
@@ -361,14 +416,25 @@ internal abstract class HandlerJob(
 
     private void Return(Handled handled, ActorInstance? instance)
     {
+        if (!IsAbandoned) instance?.Actor.Enter(null);
+        var next = instance is null || IsAbandoned ? null
+            : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
+            : IsQuery ? null
+            : Undo(handled.Outcome, instance);
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
-        var isSound = isInTime && handled.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Failed;
-        isSound &= instance?.Actor.Unreadable is null
-            && !(instance is { IsActivated: false } && Kind.Factory.Hooks.HasActivation);
-        if (isSound) instance?.Actor.Enter(null);
-        if (!isSound) scheduler.End(instance);
-        if (isInTime) End(handled, isSound ? instance : null);
-        else OnLateReturn?.Invoke();
+        if (next != instance) scheduler.End(instance);
+        if (isInTime) End(handled, next);
+        else scheduler.End(next);
+        if (!isInTime) OnLateReturn?.Invoke();
+    }
+
+    /// <summary>The text of a refusal is the handler's own, so only the log says what was reset.</summary>
+    private ActorInstance? Undo(Outcome outcome, ActorInstance instance)
+    {
+        var (next, reset) = Rollback.Of(this, instance);
+        if (reset is not null) scheduler.OnFieldsReset(reset);
+        if (reset is not null && outcome.HasFailed) outcome.Failed += $" {reset}";
+        return next;
     }
 
     private void Cancel()

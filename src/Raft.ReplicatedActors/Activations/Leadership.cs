@@ -55,6 +55,12 @@ internal sealed class Leadership
         if (Decider.Term.Value == decision.Term) Decider.OnSettled(decision.Number, isApplied);
     }
 
+    /// <inheritdoc cref="ActivationTimer.Activate"/>
+    public void Activate(ActorKind kind, string name)
+    {
+        if (_store.LogsDecisions) ActivationTimer.Activate(Decider, kind, name);
+    }
+
     public ActorWaits WaitsOf(string key) => Decider.Cycles.WaitsOf(Decider.Activations.Find(key));
 
     public void End()

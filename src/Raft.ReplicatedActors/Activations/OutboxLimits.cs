@@ -40,6 +40,10 @@ internal sealed class OutboxLimits
             throw Full($"{sender} has too many undelivered messages to {receiver}");
     }
 
+    /// <summary>Whether messages of an actor to another are committed and not yet known to be delivered.</summary>
+    public bool HasMessages(string sender, string receiver) =>
+        _lanes.Bytes > 0 && _lanes.Of(Lanes.Between(sender, receiver)).Count > 0;
+
     /// <summary>It is not the handler's own refusal, so a message or reminder that runs into it is tried again.</summary>
     private static Exception Full(string what) =>
         Outcomes.CallRefused($"{what}: try again later, and look for failed messages and effects.").ToException();

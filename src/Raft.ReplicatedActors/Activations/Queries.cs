@@ -32,14 +32,17 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
     private int _pending;
     private long _jobs;
 
+    /// <summary>Learns the kind and the name of a stored actor whose activation for a query would have started a timer.</summary>
+    public Action<ActorKind, string> OnTimersWanted { get; init; } = (_, _) => { };
+
     public void Begin(Call call, IPendingQuery pending)
     {
-        if (scheduler.Catalog.FindHandler(call, isCommand: false, store.Version) is not { } found)
-        {
-            pending.Answer(scheduler.Catalog.Unknown(call, store.Version).ToByteArray());
-            return;
-        }
+        if (scheduler.Catalog.FindHandler(call, isCommand: false, store.Version) is { } found) Begin(call, pending, found);
+        else pending.Answer(scheduler.Catalog.Unknown(call, store.Version).ToByteArray());
+    }
 
+    public void Begin(Call call, IPendingQuery pending, (ActorKind Kind, MessageHandler Handler) found)
+    {
         var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
         var busy = _busy.GetValueOrDefault(lane);
         var isFull = busy.Waiting is { IsFull: true } full && (lane.IsAsynchronous || !full.MayExceed(scheduler.Turns, GiveBack));
@@ -75,7 +78,7 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
     private void Start(QueryJob job)
     {
         job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
-        job.Give(job.Before, _idle.Take(job.Key));
+        job.Give(job.Before, job.Handler is OwnHandler ? null : _idle.Take(job.Key));
         scheduler.Start(job);
     }
 
@@ -91,6 +94,7 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
         job.Pending.Answer(job.Outcome.ToByteArray());
+        if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
         if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
         else scheduler.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);

@@ -12,6 +12,10 @@ internal static class ShapeRecorder
     public static void Add(ActorJob job, ActorChange change, IReadOnlyList<RecordedAction>? actions)
     {
         if (change.HasShape) Add(job, change, change.Shape);
+        if (change.HasShape && job.Scheduler.Shapes.LacksProgram)
+            change.Shapes.Add(
+                new StoredShape(
+                    job.Scheduler.Catalog.Shapes.Kinds.Program.Stored) { Since = job.UtcNow.ToUnixTimeMilliseconds() });
         for (var i = 0; i < actions?.Count; i++)
         {
             var written = (WrittenAction)actions[i];
@@ -30,6 +34,10 @@ internal static class ShapeRecorder
         var (catalog, decision) = (decider.Scheduler.Catalog, new Decision());
         foreach (var kind in catalog.Kinds.OrderBy(kind => kind.Name, StringComparer.Ordinal))
             decision.Shapes.Add(MissingOf(kind, catalog.Shapes, store.Shapes));
+
+        // A group that has stored nothing must still know the kinds, because a renamed one has its actors in other groups.
+        if (store.Shapes.LacksProgram && (store.Shapes.History.Count > 0 || !store.Shapes.IsOnlyGroup()))
+            decision.Shapes.Add(catalog.Shapes.Kinds.Program.Stored.Clone());
         if (decision.Shapes.Count == 0) return;
         foreach (var shape in decision.Shapes) shape.Since = decider.UtcNow().ToUnixTimeMilliseconds();
         decider.Append(decision);

@@ -70,8 +70,13 @@ internal static class Subscribers
         foreach (var reminder in job.Before?.Reminders ?? [])
         {
             if (reminder.Dated is not { Subscriber.Length: > 0 } subscription) continue;
-            if (WrapperOf(value.GetType(), subscription.FullType) is not { } wrapper) continue;
             var (catalog, (kind, name)) = (job.Scheduler.Catalog, ActorKey.Parse(subscription.Subscriber));
+            if (WrapperOf(value.GetType(), subscription.FullType)?.For(catalog.Codec, value.GetType()) is not { } wrapper)
+            {
+                RequireUnrelated(job, subscription, value.GetType());
+                continue;
+            }
+
             if (!(written ??= []).TryGetValue(wrapper.Message, out var bytes))
                 written[wrapper.Message] = bytes = UnsafeByteOperations.UnsafeWrap(wrapper.Write(catalog.Codec, value));
             var call = new Call
@@ -88,6 +93,23 @@ internal static class Subscribers
         }
 
         return messages;
+    }
+
+    /// <summary>
+    /// If the class of a subscription is gone, and its subscriber handles the published one, that may be its new name. The event
+    /// can then be neither sent nor left out.
+    /// </summary>
+    /// <exception cref="ActorFailedException">The program does not say which it is.</exception>
+    private static void RequireUnrelated(HandlerJob job, DatedReminder subscription, Type value)
+    {
+        var own = job.Scheduler.Catalog.Find(ActorKey.Parse(subscription.Subscriber).Kind);
+        if (own?.Find(subscription.Type, subscription.FullType) is not null) return;
+        var kind = (own is null ? job.Scheduler.Shapes.HeldKinds.Keys : [own])
+            .FirstOrDefault(one => EventWrapper.AllOf(value).Any(wrapper => one.Handles(wrapper.Message)));
+        if (kind is not null && EventWrapper.EventIn(subscription.FullType) is { } former
+            && !ProgramTypes.WithLocalName(StoredName.LocalOf(former), value.Assembly, job.Kind.Actor.Assembly).Any()
+            && kind.WhyItLacksEvent(former) is { } why)
+            throw Outcomes.Unreadable($"{job.Call.Kind} can't publish {value.Name}; its state is unchanged. {why}").ToException();
     }
 
     /// <summary>A class may have moved since the subscription began, so its local name counts if no full one fits.</summary>

@@ -22,6 +22,10 @@ internal sealed class WrittenAction : RecordedAction
         {
             case SetReminderAt at: Command = Own(at.Message); break;
             case SetReminderEvery every: Command = Own(every.Message); break;
+            case StartTimer { Message: TimerMethod tick }:
+                TimerHandler = OwnHandler.Calling(job.Kind, tick.Method);
+                Command = new Call { Kind = job.Call.Kind, Name = job.Call.Name, Type = TimerHandler.Name };
+                break;
             case StartTimer start: Command = Own(start.Message); break;
             case PublishEvent { Event: var value }:
                 Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor));
@@ -43,6 +47,9 @@ internal sealed class WrittenAction : RecordedAction
 
     /// <summary>The command of a timer, or of a reminder with a date.</summary>
     public Call? Command { get; }
+
+    /// <inheritdoc cref="ActivationTimer.Handler"/>
+    public MessageHandler? TimerHandler { get; }
 
     public PublishedEvent? Event { get; }
 

@@ -41,20 +41,16 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
     private bool InHandler => AmbientCalls.Of(catalog) is not null;
 
-    public async Task<TResult> AskAsync<TActor, TResult>(
+    public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor =>
-        Read<TResult>(
-            await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler));
+        where TActor : ReplicatedActor => AwaitAsync<TActor, TResult>(name, command, key, consistency: null, cancellationToken);
 
-    public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor =>
-        await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler);
+    public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => AwaitAsync<TActor, NoResult>(name, command, key, consistency: null, cancellationToken);
 
-    public async Task<TAnswer> QueryAsync<TActor, TAnswer>(
+    public Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor =>
-        Read<TAnswer>(await CallAsync<TActor>(name, query, key: null, consistency, cancellationToken).ConfigureAwait(InHandler));
+        where TActor : ReplicatedActor => AwaitAsync<TActor, TAnswer>(name, query, key: null, consistency, cancellationToken);
 
     /// <summary>A node of an earlier release names no position: its group has had no event yet.</summary>
     public async Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
@@ -64,27 +60,34 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = kind.CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
         catalog.Shapes.AddText(catalog.Shapes.AddId(call));
-        var outcome = await Filters.OutgoingAsync(
-            kind.Describe(name, query),
-            () => MeasureAsync(
-                call.InRequest(), key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
-            isInHandler: false).ConfigureAwait(false);
-        return new(Read<TAnswer>(outcome.Result.Memory), outcome.Position?.ToPosition() ?? default);
+        try
+        {
+            var outcome = await Filters.OutgoingAsync(
+                kind.Describe(name, query),
+                () => MeasureAsync(
+                    call.InRequest(), key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
+                isInHandler: false).ConfigureAwait(false);
+            return new(Read<TAnswer>(outcome.Result.Memory), outcome.Position?.ToPosition() ?? default);
+        }
+        catch (ActorFailedException e) when (kind.ExceptionOf(e, query.GetType()) is { } own)
+        {
+            throw own;
+        }
     }
 
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => Watches.WatchAsync<TActor, TEvent>(
-            () => CursorOf<TActor>(name, after), catalog.Codec, AskingFor<TActor>(name), cancellationToken);
+            () => CursorOf<TActor>(name, after), catalog.Codec, Watching<TActor>(name), cancellationToken);
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Watches.GetPositionAsync(CursorOf<TActor>(name, after), AskingFor<TActor>(name), cancellationToken);
+        Watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => ActorListing.ListAsync(
             router,
-            Asking,
+            FilteredReads.Listing(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, prefix, Asking),
             new ListActors { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Prefix = prefix, After = after },
             cancellationToken);
 
@@ -206,6 +209,21 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return Outcomes.Done(Outcomes.ResultOf(applied.Result));
     }
 
+    private async Task<T> AwaitAsync<TActor, T>(
+        string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        try
+        {
+            var result = await CallAsync<TActor>(name, message, key, consistency, cancellationToken).ConfigureAwait(InHandler);
+            return typeof(T) == typeof(NoResult) ? default! : Read<T>(result);
+        }
+        catch (ActorFailedException e) when (catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
+        {
+            throw own;
+        }
+    }
+
     /// <summary>Within a handler, the call is one of that handler.</summary>
     private Task<ReadOnlyMemory<byte>> CallAsync<TActor>(
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
@@ -323,6 +341,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
         new(catalog.KindOf(Callee<TActor>.Type).Name, name, after);
+
+    private AskGroup Watching<TActor>(string name) =>
+        FilteredReads.Watching(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, name, AskingFor<TActor>(name));
 
     private AskGroup AskingFor<TActor>(string name)
     {

@@ -77,14 +77,14 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        _watches.GetPositionAsync(CursorOf<TActor>(name, after), AskingFor<TActor>(name), cancellationToken);
+        _watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
 
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => _watches.WatchAsync<TActor, TEvent>(
             () => CursorOf<TActor>(name, after),
             new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
-            AskingFor<TActor>(name),
+            Watching<TActor>(name),
             cancellationToken);
 
     public async IAsyncEnumerable<string> ListAsync<TActor>(
@@ -93,7 +93,8 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var list = new ListActors { Kind = layout.Kind, Prefix = prefix, After = after };
-        var names = ActorListing.ListAsync(RouterOf(layout), Asking, list, cancellationToken);
+        var asking = FilteredReads.Listing(Filters, Callee<TActor>.Type, prefix, Asking);
+        var names = ActorListing.ListAsync(RouterOf(layout), asking, list, cancellationToken);
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
 
@@ -110,6 +111,9 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     private AskGroup Asking(int group) => async (query, cancellationToken) =>
         (await Group(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;
+
+    private AskGroup Watching<TActor>(string name) =>
+        FilteredReads.Watching(Filters, Callee<TActor>.Type, name, AskingFor<TActor>(name));
 
     /// <summary>A subscription repeats its query, and so also waits for a service that is not reachable yet.</summary>
     private AskGroup AskingFor<TActor>(string name) => async (query, cancellationToken) =>

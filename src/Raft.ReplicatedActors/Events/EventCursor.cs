@@ -16,6 +16,7 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
 {
     private readonly Dictionary<Type, NamedShape> _readers = [];
     private ShapeHistory _shapes = ShapeHistory.Empty;
+    private IList<string> _gone = [];
 
     /// <summary>The position after the events that were returned; null until it is known.</summary>
     public EventPosition? Position { get; private set; } = after;
@@ -47,9 +48,24 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
                 $"{kind} '{name}' does not have all events after the position {Position}: they are too old, the actor was "
                 + "deleted, or the position is from another actor or from before a restore. Read the actor's state again, and "
                 + "watch from there.");
-        Position = page.Next.ToPosition();
+        (Position, _gone) = (page.Next.ToPosition(), page.Gone);
         foreach (var shape in page.Shapes.Where(one => _shapes.Find(one.Id) is null)) _shapes = _shapes.With(new(shape));
         return page.Events;
+    }
+
+    /// <summary>Checks an event that was returned and whose class this process lacks, before it is skipped.</summary>
+    /// <param name="stored">The full name of its class.</param>
+    /// <param name="wanted">That of the watched one.</param>
+    /// <exception cref="ActorDefinitionException">The watched class may be the same under a new name.</exception>
+    public void RequireUnrelated(string stored, StoredName wanted)
+    {
+        static string PlaceOf(string full) => full.Split('<')[0] is var name ? name[..(name.LastIndexOfAny(['.', ':']) + 1)] : "";
+        if (_gone.Contains(stored) && PlaceOf(stored) == PlaceOf(wanted.Full))
+            throw new ActorDefinitionException(
+                $"{kind} has published the event {StoredName.LocalOf(stored)}, which has no class in this build. If "
+                + $"{wanted.Local} is its new name, give that "
+            + $"[StoredName(\"{stored.Replace("global::", "", StringComparison.Ordinal)}\")]; "
+                + $"if not, put [FormerMember(\"{StoredName.LocalOf(stored)}\")] on the actor's class.");
     }
 
     /// <summary>Checks an event that was returned, before it is read.</summary>

@@ -9,7 +9,8 @@ namespace Raft.ReplicatedActors.Events;
 /// </summary>
 /// <param name="logs">The committed events.</param>
 /// <param name="turns">The turns of the state machine.</param>
-internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
+/// <param name="isGone">Whether the program has lost the class of an event of a kind; null if nobody knows.</param>
+internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns, Func<string, string, bool>? isGone = null)
 {
     /// <summary>The number of polls that may wait in one group. It leaves room for the queries of actors.</summary>
     private const int MaxWaiting = 32_768;
@@ -25,7 +26,7 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
     /// <param name="slot">The actor's slot; null if no slots move.</param>
     public void Begin(PollEvents poll, IPendingQuery pending, int? slot = null)
     {
-        var page = logs.Read(poll, slot);
+        var page = Read(poll, slot);
         if (page is not { Events.Count: 0, Next: not null } || poll.Wait <= 0)
         {
             pending.Answer(page.ToByteArray());
@@ -71,13 +72,22 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         }
     }
 
+    private EventPage Read(PollEvents poll, int? slot = null)
+    {
+        var page = logs.Read(poll, slot);
+        if (isGone is not null && page.Events.Count > 0)
+            page.Gone.Add(page.Events.Select(one => one.Event.Qualified?.Name).OfType<string>().Distinct()
+                .Where(name => isGone(poll.Kind, name)));
+        return page;
+    }
+
     private void Wake(string key)
     {
         if (!_waiting.Remove(key, out var waiters)) return;
 
         // Nearly all have the same position, and so get the same bytes.
         (EventMark? After, byte[] Page) last = (null, []);
-        Answer(waiters, poll => (poll.After.Equals(last.After) ? last : last = (poll.After, logs.Read(poll).ToByteArray())).Page);
+        Answer(waiters, poll => (poll.After.Equals(last.After) ? last : last = (poll.After, Read(poll).ToByteArray())).Page);
     }
 
     private void Answer(LinkedList<Waiter> waiters, Func<PollEvents, byte[]> pageOf)
@@ -98,7 +108,7 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         waiters.Remove(place);
         if (waiters.Count == 0) _waiting.Remove(key);
         _count--;
-        place.Value.Pending.Answer(logs.Read(place.Value.Poll, place.Value.Slot).ToByteArray());
+        place.Value.Pending.Answer(Read(place.Value.Poll, place.Value.Slot).ToByteArray());
     }
 
     private sealed record Waiter(PollEvents Poll, IPendingQuery Pending, int? Slot)

@@ -23,17 +23,18 @@ internal static class EventReader<TActor, TEvent>
     public static bool TryRead(
         IRaftCodec codec, EventCursor cursor, PublishedEvent published, [MaybeNullWhen(false)] out TEvent read)
     {
-        var type = ClassOf(codec, published);
+        var type = ClassOf(codec, cursor, published);
         if (type is not null) cursor.RequireShape(codec, published, type);
         read = type is null ? default : (TEvent)EventType.Of(type).Read(codec, published);
         return type is not null;
     }
 
-    private static Type? ClassOf(IRaftCodec codec, PublishedEvent published)
+    private static Type? ClassOf(IRaftCodec codec, EventCursor cursor, PublishedEvent published)
     {
         var stored = new StoredValue(published.Type, published.Qualified, published.Payload);
         if (typeof(TEvent).IsSealed && stored.FullName == Wanted.Full) return typeof(TEvent);
         var (types, isCertain) = stored.Identify(codec, Unlisted, Assemblies);
+        if (types.Length == 0) cursor.RequireUnrelated(stored.FullName, Wanted);
         return Array.FindAll(types, type => type.IsAssignableTo(typeof(TEvent))) switch
         {
             [] when typeof(TEvent) != typeof(object) && !Derives(published, isKnown: types.Length > 0) => null,

@@ -33,8 +33,11 @@ public static class ActorShapes
         var isNew = !File.Exists(file);
         var recorded = isNew ? [] : Read(file);
         var history = recorded.Aggregate(ShapeHistory.Empty, (known, shape) => known.With(shape));
-        var gone = recorded.Where(shape => shape.Stored.Kind.Length == 0 && !own.Any(shape.IsNamedLike)).Select(NotListed);
-        string[] found = [.. recorded.SelectMany(shape => catalog.Shapes.Misreadings(shape, history)).Union(gone)];
+        var gone = recorded.Where(shape => shape.Stored.Kind.Length == 0 && !own.Any(shape.IsNamedLike))
+            .Where(shape => !catalog.Kinds.Any(kind => kind.HasGivenUp(shape.Stored.FullType))).Select(NotListed);
+        var replaced = catalog.Shapes.Kinds.Find(history, isOnlyGroup: true).Values;
+        string[] found =
+            [.. recorded.SelectMany(shape => catalog.Shapes.Misreadings(shape, history)).Union(gone).Union(replaced)];
         if (found.Length > 0)
             throw new ActorDefinitionException(
                 $"{string.Join(Environment.NewLine, found)}{Environment.NewLine}If no such data is stored anywhere, remove its "
@@ -45,6 +48,7 @@ public static class ActorShapes
 
     private static IEnumerable<NamedShape> ShapesOf(ActorCatalog catalog, IEnumerable<Type> effects, IEnumerable<Type> events) =>
     [
+        catalog.Shapes.Kinds.Program,
         .. catalog.Shapes.OfActors(),
         .. Sorted(effects).Select(type => catalog.Shapes.Of(ShapeRole.Effect, "", type)),
         .. Sorted(events.SelectMany(ClassesOf)).Select(type => catalog.Shapes.Of(ShapeRole.Event, "", type)),

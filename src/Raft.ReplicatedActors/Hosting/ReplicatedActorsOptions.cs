@@ -271,7 +271,8 @@ public sealed class ReplicatedActorsOptions
     /// </exception>
     internal ActorCatalog ToCatalog(bool learnsGroups = false)
     {
-        if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers());
+        Assembly[] assemblies = [.. _kinds.Select(kind => kind.Actor.Assembly).Distinct()];
+        if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
         var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();

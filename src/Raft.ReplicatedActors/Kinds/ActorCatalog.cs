@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
@@ -23,6 +24,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         .ToDictionary(all => all.Key, all => all.ToArray());
 
     private readonly Dictionary<string, ActorKind> _byName = kinds.ToDictionary(kind => kind.Name, StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Kind, string Event), bool> _gone = new();
     private ProgramShapes? _shapes;
 
     public IReadOnlyCollection<ActorKind> Kinds => kinds;
@@ -95,6 +97,17 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     /// <summary>Returns a kind by its name in the log; null if this program does not have it.</summary>
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>
+    /// Whether no actor's assembly knows the class of a stored event any more, unless its kind has given it up.
+    /// </summary>
+    /// <param name="kind">The kind that has published it.</param>
+    /// <param name="full">Its full name.</param>
+    public bool HasLostEvent(string kind, string full) => _gone.GetOrAdd(
+        (kind, full),
+        static (key, self) => self.Find(key.Kind)?.HasGivenUp(key.Event) == false
+            && !ProgramTypes.WithLocalName(StoredName.LocalOf(key.Event), self.Kinds.Select(one => one.Actor.Assembly)).Any(),
+        this);
 
     /// <summary>Whether a command may run in a group that exceeds its quota.</summary>
     public bool FreesSpace(Call call) => Find(call.Kind)?.Find(call.Type, call.FullType) is { FreesSpace: true };

@@ -9,6 +9,7 @@ internal sealed class ActorFactory
     private readonly Type _actor;
     private readonly ConstructorInvoker? _plain;
     private readonly ObjectFactory? _injecting;
+    private bool? _hasOwnServices;
 
     /// <exception cref="ActorDefinitionException">The class has no suitable constructor.</exception>
     public ActorFactory(Type actor)
@@ -29,15 +30,24 @@ internal sealed class ActorFactory
 
     public bool NeedsServices => _injecting is not null;
 
-    public Type StateType
+    public Type StateType => Declaring.BaseType!.GetGenericArguments()[0];
+
+    /// <summary>The class that names the type of the state.</summary>
+    public Type Declaring
     {
         get
         {
             var type = _actor;
-            while (type.BaseType != typeof(ReplicatedActor)) type = type.BaseType!;
-            return type.GetGenericArguments()[0];
+            while (type.BaseType!.BaseType != typeof(ReplicatedActor)) type = type.BaseType;
+            return type;
         }
     }
+
+    /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
+    public FieldInfo[] NotStored => field ??= [.. ActorFields.Marked(_actor)];
+
+    /// <summary>Whether a service in the constructor belongs to one object, and so may hold what a command has begun.</summary>
+    public bool HasOwnServices(IServiceProvider? services) => _injecting is not null && (_hasOwnServices ??= Compare(services!));
 
     /// <summary>Creates an actor. This runs its constructor, which may throw anything.</summary>
     public ActorInstance Create(IServiceProvider? services)
@@ -75,6 +85,26 @@ internal sealed class ActorFactory
             _ = instance?.EndAsync(static (_, _) => { });
         }
     }
+
+    /// <summary>The container does not tell the lifetime of a service, but a singleton is the same in two scopes.</summary>
+    private bool Compare(IServiceProvider services)
+    {
+        var (one, other) = (services.CreateAsyncScope(), services.CreateAsyncScope());
+        try
+        {
+            return _actor.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Any(parameter =>
+                Resolve(one.ServiceProvider, parameter) != Resolve(other.ServiceProvider, parameter));
+        }
+        finally
+        {
+            _ = Task.WhenAll(one.DisposeAsync().AsTask(), other.DisposeAsync().AsTask());
+        }
+    }
+
+    private static object? Resolve(IServiceProvider services, ParameterInfo parameter) =>
+        parameter.GetCustomAttribute<FromKeyedServicesAttribute>() is { } keyed
+            ? services.GetKeyedService(parameter.ParameterType, keyed.Key)
+            : services.GetService(parameter.ParameterType);
 }
 
 /// <summary>The object of an actor, with the scope of its services.</summary>
@@ -90,11 +120,26 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>Whether a handler has succeeded with it, so that its activation counts.</summary>
     public bool IsActivated { get; set; }
 
+    /// <summary>Whether it replaces an object whose command has failed, and continues its fields.</summary>
+    public bool IsSuccessor { get; set; }
+
+    /// <summary>The values of those fields, until its activation is over; otherwise null.</summary>
+    public IReadOnlyList<(FieldInfo Field, object? Value)>? Inherited { get; set; }
+
+    /// <summary>Whether it answers queries, and its activation would have started a timer.</summary>
+    public bool WantsTimers { get; set; }
+
     /// <summary>Whether it has passed its activation, and has a hook for its end.</summary>
     public bool NeedsDeactivation { get; set; }
 
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
     public bool IsDisposable => NeedsDeactivation || scope is not null || Actor is IDisposable or IAsyncDisposable;
+
+    public void TakeInherited()
+    {
+        foreach (var (field, value) in Inherited ?? []) field.SetValue(Actor, value);
+        Inherited = null;
+    }
 
     /// <summary>Disposes of the object, and then of its services. The task does not fail.</summary>
     /// <param name="onFailure">Gets what they throw, and the name of the class.</param>

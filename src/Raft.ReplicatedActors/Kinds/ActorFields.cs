@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Reflection.Emit;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -9,7 +10,7 @@ internal static class ActorFields
 {
     private const string Remedy = "move it into the state, or mark it with [NotStored] if it may be lost at any time.";
 
-    private static readonly ConcurrentDictionary<Type, (FieldInfo[] Collections, bool HasServices)> Watched = new();
+    private static readonly ConcurrentDictionary<Type, (FieldInfo[] Fields, Predicate<Type>? IsOwn)> Watched = new();
 
     /// <exception cref="ActorDefinitionException">A field can be assigned, and is not marked.</exception>
     public static void RequireNoState(Type actor)
@@ -20,37 +21,58 @@ internal static class ActorFields
     }
 
     /// <summary>
-    /// Makes a command of a new actor fail if it changes a collection in a read-only field. The start can't refuse such a field,
-    /// because it may be a table that never changes.
+    /// Makes a command of a new actor fail if it changes a collection or an object of its own in a read-only field. The start
+    /// can't refuse such a field, because it may be a table that never changes.
     /// </summary>
     public static ReplicatedActor Watch(ReplicatedActor actor)
     {
-        var (fields, hasServices) = Watched.GetOrAdd(actor.GetType(), CollectionsOf);
-        foreach (var field in fields) actor.RequireUnchangedFields += Watch(actor, field, hasServices);
+        var (fields, isOwn) = Watched.GetOrAdd(actor.GetType(), WatchedOf);
+        foreach (var field in fields) actor.RequireUnchangedFields += Watch(actor, field, isOwn);
         return actor;
     }
 
-    /// <summary>The elements may be injected services, whose fields change without the actor.</summary>
-    private static Action Watch(ReplicatedActor actor, FieldInfo field, bool hasServices)
+    /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
+    public static IEnumerable<FieldInfo> Marked(Type actor) => Fields.Of(actor).Where(IsMarked);
+
+    private static Action Watch(ReplicatedActor actor, FieldInfo field, Predicate<Type>? isOwn)
     {
-        var initial = Fingerprint.Of(field.GetValue(actor), byIdentity: hasServices);
+        var initial = Fingerprint.Of(field.GetValue(actor), isOwn);
         var isReported = false;
         return () =>
         {
-            if (isReported || Fingerprint.Of(field.GetValue(actor), byIdentity: hasServices) == initial) return;
+            if (isReported || Fingerprint.Of(field.GetValue(actor), isOwn) == initial) return;
             var why = $"{actor.GetType().Name} changed its field {Fields.NameOf(field)}, which is not replicated: {Remedy}";
             (actor.OnChangedField ?? throw new ActorDefinitionException(why))(why);
             isReported = true;
         };
     }
 
-    private static (FieldInfo[] Collections, bool HasServices) CollectionsOf(Type actor)
+    /// <summary>An object that the constructor has not created may be a service, whose fields change without the actor.</summary>
+    private static (FieldInfo[] Fields, Predicate<Type>? IsOwn) WatchedOf(Type actor)
     {
         var services = actor.GetConstructors().SelectMany(one => one.GetParameters()).Select(one => one.ParameterType).ToArray();
-        var collections = Unmarked(actor).Where(field => !IsParameter(field) && !services.Any(field.FieldType.IsAssignableFrom)
+        var created = new HashSet<Type>();
+        AddCreated(actor, actor, created);
+        var watched = Unmarked(actor).Where(field => !IsParameter(field) && !services.Any(field.FieldType.IsAssignableFrom)
             && field.FieldType.Namespace is not ("System.Collections.Immutable" or "System.Collections.Frozen")
-            && !field.FieldType.IsValueType && field.FieldType != typeof(string) && Fingerprint.Sees(field.FieldType));
-        return ([.. collections], services.Length > 0);
+            && !field.FieldType.IsValueType && field.FieldType != typeof(string)
+            && (Fingerprint.Sees(field.FieldType) || created.Any(field.FieldType.IsAssignableFrom)));
+        return ([.. watched], type => type != actor && (created.Contains(type) || (services.Length == 0 && IsOwn(type, actor))));
+    }
+
+    /// <summary>The class of another library may fill a cache at its first use.</summary>
+    private static bool IsOwn(Type type, Type actor) =>
+        Fields.Of(type).All(field => Fields.AreOfOneProgram(field.DeclaringType!, actor));
+
+    private static void AddCreated(Type creator, Type actor, HashSet<Type> created)
+    {
+        for (var type = creator; type is not null && Fields.AreOfOneProgram(type, actor); type = type.BaseType)
+        {
+            var made = type.GetConstructors(Fields.Own).SelectMany(MethodCode.Of).Where(one => one.Code == OpCodes.Newobj)
+                .Select(one => one.Member?.DeclaringType).OfType<Type>();
+            foreach (var one in made.Where(one => !Fields.IsOfDotNet(one) && IsOwn(one, actor) && created.Add(one)))
+                AddCreated(one, actor, created);
+        }
     }
 
     private static IEnumerable<FieldInfo> Unmarked(Type actor) =>

@@ -21,6 +21,10 @@ internal sealed class ActorHooks(Type actor)
     /// <summary>Whether the source generator has seen that the task of a method has always ended when it returns.</summary>
     public bool NeverWaits(string method) => _synchronous.Contains(method);
 
+    /// <summary>Returns what the source generator has found wrong with a handler, as a sentence; null for nothing.</summary>
+    public string? MistakeIn(string handler) => actor.Assembly.GetCustomAttributes<ActorMistakeAttribute>().FirstOrDefault(one =>
+        one.Actor == (actor.IsGenericType ? actor.GetGenericTypeDefinition() : actor) && one.Handler == handler)?.Message;
+
     /// <summary>A class from before the hooks may have a method of its own with such a name.</summary>
     private static bool Overrides(Type actor, string hook, params Type[] parameters) =>
         actor.GetMethod(hook, BindingFlags.Instance | BindingFlags.NonPublic, parameters) is { } method

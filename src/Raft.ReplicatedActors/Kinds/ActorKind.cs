@@ -1,3 +1,4 @@
+using System.Reflection;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
@@ -9,9 +10,9 @@ namespace Raft.ReplicatedActors.Kinds;
 internal sealed class ActorKind
 {
     private readonly ActorFactory? _factory;
-    private readonly bool _isHidden;
     private IReadOnlyDictionary<Type, MessageHandler> _byType;
     private HandlerNames _byName;
+    private DerivedEvents? _derived;
     private volatile string? _misplaced;
     private int _unchecked;
 
@@ -21,7 +22,6 @@ internal sealed class ActorKind
         _byType = HandlerFinder.Find(actor);
         _byName = new HandlerNames(_byType.Values);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
-        _isHidden = typeof(IActor).IsAssignableFrom(actor) && !actor.IsDefined(typeof(StoredNameAttribute), inherit: false);
     }
 
     /// <summary>The class; in a client, it may be an interface.</summary>
@@ -36,8 +36,8 @@ internal sealed class ActorKind
     /// <summary>The name with which the class was added; null if it has the default.</summary>
     public string? GivenName { get; set; }
 
-    /// <summary>Whether its name is that of a class which callers don't name.</summary>
-    public bool MayBeRenamedUnnoticed => _isHidden && GivenName is null;
+    /// <summary>Whether the program has chosen its name, which then does not change with the class.</summary>
+    public bool HasStoredName => GivenName is not null || StoredName.IsGiven(Actor);
 
     public StoredName StoredName => StoredName.Of(Actor);
 
@@ -111,16 +111,36 @@ internal sealed class ActorKind
     }
 
     /// <summary>Adds the handler by which other actors subscribe, before there is a catalog.</summary>
-    public void TakeSubscribers()
+    /// <param name="assemblies">Those of all actors, which know the classes of events.</param>
+    public void TakeSubscribers(Assembly[] assemblies)
     {
         if (TakesSubscribers) return;
         _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
         _byName = new HandlerNames(_byType.Values);
+        _derived = new DerivedEvents(Actor, _byType.Values, assemblies);
     }
+
+    public bool Handles(Type message) => _byType.ContainsKey(message);
+
+    /// <summary>Whether the class says that an event is gone on purpose.</summary>
+    /// <param name="full">The full name of the event.</param>
+    public bool HasGivenUp(string full) => FormerMemberAttribute.Of(Actor).Contains(StoredName.LocalOf(full));
+
+    /// <summary>Returns sentences about an event that its actors have subscribed to; null if it is given up.</summary>
+    /// <inheritdoc cref="HasGivenUp" path="/param"/>
+    public string? WhyItLacksEvent(string full) => HasGivenUp(full)
+        ? null
+        : $"Actors of {Name} subscribe to the event {StoredName.LocalOf(full)}, which they don't handle in this build. If its "
+            + $"class was renamed, give that [StoredName(\"{full}\")]; if it is given up, put "
+            + $"[FormerMember(\"{StoredName.LocalOf(full)}\")] on {Actor.Name}.";
 
     /// <summary>Returns a message as filters see it.</summary>
     public ActorMessage Describe(string name, object message) =>
         new(Actor, name, message) { Method = HandlerOf(message.GetType()).Declared };
+
+    /// <summary>Returns the handler's own exception for a failure of a call; null if the failure has none.</summary>
+    public Exception? ExceptionOf(ActorFailedException failure, Type message) =>
+        _byType.TryGetValue(message, out var handler) ? HandlerExceptions.Rebuild(failure, handler) : null;
 
     public void CountUnchecked(int change) => Interlocked.Add(ref _unchecked, change);
 
@@ -151,5 +171,5 @@ internal sealed class ActorKind
         : throw new ActorDefinitionException($"{Name} does not handle {message.Name}: add a method Handle({message.Name}).");
 
     /// <summary>Returns the handler of a message in the log; null if this program has none.</summary>
-    public MessageHandler? Find(string message, string full = "") => _byName.Find(message, full);
+    public MessageHandler? Find(string message, string full = "") => _byName.Find(message, full) ?? _derived?.Find(full);
 }

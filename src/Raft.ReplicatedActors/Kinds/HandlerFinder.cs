@@ -53,6 +53,7 @@ internal static class HandlerFinder
             {
                 NeverWaits = hooks.NeverWaits(declared.Name),
                 FollowsWait = hooks.MayWaitInActivation,
+                Mistake = hooks.MistakeIn(declared.Name),
             };
             yield return method.ProblemFor(method.Result, IsCommand(message)) is { } problem
                 ? throw new ActorDefinitionException($"{actor.Name}.{declared.Name} {problem}.")
@@ -69,7 +70,11 @@ internal static class HandlerFinder
             var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;
             yield return message is null || Problem(method, message) is not null
                 ? throw new ActorDefinitionException($"{actor.Name}.{MethodName}({message?.Name}) {Problem(method, message)}.")
-                : (new HandlerMethod(method) { FollowsWait = hooks.MayWaitInActivation }, message);
+                : (new HandlerMethod(method)
+                {
+                    FollowsWait = hooks.MayWaitInActivation,
+                    Mistake = hooks.MistakeIn($"{MethodName}({message.Name.Split('`')[0]})"),
+                }, message);
         }
     }
 
@@ -109,7 +114,7 @@ internal static class HandlerFinder
         return new HandlerMethod(method).ProblemFor(result, IsCommand(message));
     }
 
-    private static MessageHandler Create(Type actor, HandlerMethod form, Type message, string name)
+    public static MessageHandler Create(Type actor, HandlerMethod form, Type message, string name)
     {
         var result = form.Result == typeof(void) ? typeof(NoResult) : form.Result;
         var since = form.Since ?? SinceAttribute.Of(message);

@@ -21,6 +21,15 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     /// <summary>Whether the activation of its actor may wait, and so the handler with it.</summary>
     public bool FollowsWait { get; init; }
 
+    /// <summary>A mistake that the source generator has found in it, as a sentence; null for none.</summary>
+    public string? Mistake { get; init; }
+
+    /// <summary>The exceptions that its callers get as they are.</summary>
+    public IEnumerable<Type> Throws => ((MemberInfo?[])(declared is null
+            ? [method.GetParameters().FirstOrDefault()?.ParameterType]
+            : [declared, declared.DeclaringType]))
+        .SelectMany(member => member?.GetCustomAttributes<ThrowsAttribute>() ?? []).Select(one => one.Exception);
+
     public bool IsAsynchronous => FollowsWait || IsTransaction || (ReturnsTask && !NeverWaits);
 
     public bool IsTransaction => Find<TransactionAttribute>() is not null;
@@ -100,6 +109,7 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
         var values = new Queue<ParameterInfo>(message.Type.GetConstructors().Single().GetParameters());
         return Array.ConvertAll(declared!.GetParameters(), parameter => parameter.ParameterType == typeof(CancellationToken)
             ? token
-            : Expression.Property(message, message.Type.GetProperty(values.Dequeue().Name!)!));
+            : Expression.Convert(
+                Expression.Property(message, message.Type.GetProperty(values.Dequeue().Name!)!), parameter.ParameterType));
     }
 }

@@ -23,6 +23,8 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
 
     public int Since => since;
 
+    public HandlerMethod Method => method;
+
     /// <summary>The method of an interface; null for a method <c>Handle</c>.</summary>
     public MethodInfo? Declared { get; } = method.Declared;
 
@@ -109,22 +111,11 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context) =>
         Write(codec, await _handle((TActor)actor, Read(codec, message), context).ConfigureAwait(true));
 
-    private ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result)
-    {
-        if (typeof(TResult) == typeof(NoResult)) return default;
-
-        // The codec looks for a derived type only in members. Callers of Handle may rely on getting the base type.
-        if (Declared is not null && !typeof(TResult).IsValueType && result is not (null or IEnumerable)
-            && result.GetType() != typeof(TResult) && codec is StateCodec { Plain: JsonRaftCodec })
-            codec.Write(new Method(result));
-        return codec.Write(result);
-    }
+    private static ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result) =>
+        typeof(TResult) == typeof(NoResult) ? default : codec.Write(result);
 
     private TMessage Read(IRaftCodec codec, ReadOnlyMemory<byte> message) =>
         codec.Read<TMessage>(new ReadOnlySequence<byte>(message)) ?? throw new FormatException($"A {Name} is null.");
-
-    /// <summary>Errors call the value <c>Method.Result</c>.</summary>
-    private sealed record Method(TResult Result);
 }
 
 /// <summary>Stands for the result of a command that has none.</summary>

@@ -67,30 +67,17 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
     public IEnumerable<string> Misreadings(NamedShape shape, ShapeHistory history)
     {
         var (stored, kind) = (shape.Stored, catalog.Find(shape.Stored.Kind));
+        if (stored.Role == ShapeRole.Program) return [];
         if (stored.Role is ShapeRole.Effect or ShapeRole.Event) return MisreadingsOfValue(shape, history);
         if (kind is null) return stored.Role == ShapeRole.State ? [NoClass(shape)] : [];
         if (stored.Role == ShapeRole.State) return StatesOf(kind).Misreadings(shape, history);
         return kind.Find(stored.Type, stored.FullType) is { } handler
             ? history.Misreadings(shape, Of(kind, handler))
+            : EventWrapper.EventIn(stored.FullType) is { } gone ? kind.WhyItLacksEvent(gone) is { } why ? [why] : []
             : [$"{shape.Subject} has no handler in this build. If it was renamed, give it [StoredName(\"{stored.Type}\")]."];
     }
 
-    /// <summary>
-    /// Returns a sentence if a group has never stored a kind, but has stored the same state for a class that is gone; otherwise
-    /// null. Callers name only the interface, so they would not notice that the actors of a renamed class begin empty.
-    /// </summary>
-    public string? WhyItSeemsRenamed(ActorKind kind, ShapeHistory history)
-    {
-        if (!kind.MayBeRenamedUnnoticed || StatesOf(kind).Shapes.Any(own => history.Find(own.Id) is not null)) return null;
-        var states = history.All.Select(shape => shape.Stored).Where(stored => stored.Role == ShapeRole.State).ToArray();
-        if (states.Any(stored => stored.Kind == kind.Name)) return null;
-        var former = states.FirstOrDefault(stored =>
-            catalog.Find(stored.Kind) is null && StatesOf(kind).Shapes.Any(own => own.Stored.Text == stored.Text));
-        return former is null
-            ? null
-            : $"{former.Kind} has no class in this build, and {kind.Name} is new with the same state. If {kind.Name} was "
-                + $"{former.Kind}, give it [StoredName(\"{former.Kind}\")]; if not, [StoredName(\"{kind.Name}\")].";
-    }
+    public ReplacedKinds Kinds { get; } = new(catalog);
 
     private StateCodec Codec => codec;
 
@@ -99,7 +86,8 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 
     private StateVersions NewStates(ActorKind kind)
     {
-        var states = new StateVersions(codec, kind.Name, kind.Factory.StateType, catalog.Migrations);
+        var tuples = TupleNames.In(kind.Factory.Declaring);
+        var states = new StateVersions(codec, kind.Name, kind.Factory.StateType, catalog.Migrations, tuples);
         foreach (var shape in states.Shapes) Learn(shape);
         return states;
     }

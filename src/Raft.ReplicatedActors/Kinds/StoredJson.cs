@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.States;
@@ -8,8 +7,8 @@ using Raft.ReplicatedActors.Typed;
 namespace Raft.ReplicatedActors.Kinds;
 
 /// <summary>
-/// Finds types whose values JSON does not read as it wrote them, such as those with a private setter. An actor would lose that
-/// part of its state with each command.
+/// Finds types that JSON can't store, such as an abstract one that names no derived types, so that the start fails instead of the
+/// first command.
 /// </summary>
 /// <param name="contracts">How the values are written and read.</param>
 internal sealed class StoredJson(JsonContracts contracts)
@@ -25,7 +24,9 @@ internal sealed class StoredJson(JsonContracts contracts)
             if (!IsGenerated(type) && codec.Find(type) is null)
                 throw new ActorDefinitionException(
                     $"The codec does not know {type.Name}: add [JsonSerializable(typeof({type.Name}))].");
-            check.Require(type, type.Name);
+
+            // An event of a derived class travels as that class.
+            if (EventWrapper.EventOf(type) is not { IsAbstract: true }) check.Require(type, type.Name);
         }
     }
 
@@ -43,8 +44,8 @@ internal sealed class StoredJson(JsonContracts contracts)
         var json = contracts.Writing.GetTypeInfo(type);
         if (json.ElementType is { } element) Require(element, member);
         if (json.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(type) is not null) return;
-        if (Fields.IsOfDotNet(type) && json.PolymorphismOptions is null
-            && (ReadingProblem(json) is not null || Fields.Of(type).Any(field => !field.IsPublic && IsLost(json, field))))
+        var lost = Array.Find(contracts.TypeOf(type).Unstored, field => !Fields.IsPrivateReadOnly(field));
+        if (Fields.IsOfDotNet(type) && json.PolymorphismOptions is null && (ReadingProblem(json) is not null || lost is not null))
             throw new ActorDefinitionException(
                 $"JSON does not keep {member}: use another type than {type.Name}, add a [JsonConverter], or mark it with "
                 + "[JsonIgnore] if it need not be kept.");
@@ -54,17 +55,18 @@ internal sealed class StoredJson(JsonContracts contracts)
         }
         else if (ReadingProblem(json) is { } why)
         {
-            var remedy = type.IsAbstract ? $" Put a [JsonDerivedType] on {type.Name} for each type that it may be." : "";
+            var remedy = type.IsAbstract
+                ? $" Put a [JsonDerivedType] on {type.Name} for each type that it may be."
+                : " Add a [JsonConverter] if its objects are constants that are compared by reference, and otherwise a "
+                    + "constructor without parameters, which may be private.";
             throw new ActorDefinitionException($"{type.Name} can be written as JSON, but not read: {why}{remedy}");
         }
 
-        if (Fields.Of(type).FirstOrDefault(field => IsLost(json, field)) is { } lost)
+        if (lost is not null)
             throw new ActorDefinitionException(
-                $"JSON does not keep {type.Name}.{Fields.NameOf(lost)}: make it a property with a public setter, or a parameter "
-                + "of the constructor; "
-                + (lost is { IsPublic: true, IsInitOnly: false } ? "or use [JsonInclude] or the option IncludeFields; " : "")
-                + "or mark it with [JsonIgnore] if it need not be kept.");
-        foreach (var property in json.Properties.Where(property => property.Get is not null))
+                $"JSON does not keep {type.Name}.{Fields.NameOf(lost)}: use another type than {lost.FieldType.Name}, give that "
+                + "a [JsonDerivedType] or a [JsonConverter], or mark the field with [JsonIgnore] if it need not be kept.");
+        foreach (var property in json.Properties.Where(property => property.Get is not null && !AllFields.IsOptional(property)))
         {
             // The type need not suit JSON if the property has a converter.
             if (property.CustomConverter is not null) continue;
@@ -74,19 +76,4 @@ internal sealed class StoredJson(JsonContracts contracts)
     }
 
     private static string? ReadingProblem(JsonTypeInfo json) => EmptyObject.Read(json.Type, json.Options).Problem;
-
-    /// <summary>
-    /// A private read-only field may be no part of the state; <see cref="SerializationWarnings"/> looks at its values.
-    /// </summary>
-    private static bool IsLost(JsonTypeInfo json, FieldInfo field)
-    {
-        var member = Fields.MemberOf(field);
-        if (member is FieldInfo { IsInitOnly: true, IsPublic: false } || Fields.IsIgnored(field)) return false;
-        return !json.Properties.Any(property =>
-            property.AttributeProvider is MemberInfo { Name: var name } && name == member.Name
-            && (property.Set is not null || property.AssociatedParameter is not null || IsPopulated(json, property)));
-    }
-
-    private static bool IsPopulated(JsonTypeInfo json, JsonPropertyInfo property) =>
-        (property.ObjectCreationHandling ?? json.PreferredPropertyObjectCreationHandling) == JsonObjectCreationHandling.Populate;
 }

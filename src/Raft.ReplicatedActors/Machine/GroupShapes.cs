@@ -20,6 +20,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     /// <summary>For each kind, the number of its states and reminders that were written without a shape.</summary>
     private readonly Dictionary<string, long> _unshaped = new(StringComparer.Ordinal);
     private volatile ShapeHistory _history = ShapeHistory.Empty;
+    private volatile Replaced? _replaced;
     private long _bytes;
 
     /// <summary>The shapes at this moment. Thread-safe.</summary>
@@ -36,6 +37,24 @@ internal sealed class GroupShapes(ProgramShapes program)
 
     /// <summary>All shapes, for a snapshot or a handoff.</summary>
     public IEnumerable<StoredShape> Stored => _history.All.Select(shape => shape.Stored);
+
+    /// <summary>Whether the service has no other group. Any thread may call it.</summary>
+    public Func<bool> IsOnlyGroup { get; set; } = () => true;
+
+    /// <summary>The kinds that must not begin new actors, with the reasons. Thread-safe.</summary>
+    public IReadOnlyDictionary<ActorKind, string> HeldKinds
+    {
+        get
+        {
+            var (history, isOnly) = (_history, IsOnlyGroup());
+            return _replaced is { } known && (known.History, known.IsOnlyGroup) == (history, isOnly)
+                ? known.Kinds
+                : (_replaced = new Replaced(history, isOnly, program.Kinds.Find(history, isOnly))).Kinds;
+        }
+    }
+
+    /// <summary>Whether the kinds of this build should be recorded. Thread-safe.</summary>
+    public bool LacksProgram => _history.Find(program.Kinds.Program.Id) is null && HeldKinds.Count == 0;
 
     /// <summary>Whether a kind has data that was written without a shape.</summary>
     public bool HasUnshaped(string kind) => _unshaped.ContainsKey(kind);
@@ -124,4 +143,6 @@ internal sealed class GroupShapes(ProgramShapes program)
         if (count == 0) counts.Remove(key);
         else if (!isKnown) OnChanged();
     }
+
+    private sealed record Replaced(ShapeHistory History, bool IsOnlyGroup, Dictionary<ActorKind, string> Kinds);
 }

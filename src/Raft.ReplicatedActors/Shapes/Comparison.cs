@@ -14,19 +14,30 @@ internal sealed class Comparison
     private readonly Queue<Place> _open = new();
     private readonly List<string> _reasons = [];
     private readonly List<string> _unread = [];
+    private readonly List<(Place Place, string Name)> _removed = [];
+    private readonly List<(Place Place, string Name)> _added = [];
     private readonly Reading _root;
     private readonly bool _isSafe;
 
     /// <param name="stored">The shape that wrote.</param>
     /// <param name="current">The shape that reads.</param>
     /// <param name="history">Other shapes that the data of this name has had, the oldest first.</param>
-    public Comparison(Shape stored, Shape current, IEnumerable<(Shape Shape, bool IsLater)> history)
+    public Comparison(Shape stored, Shape current, IEnumerable<OtherShape> history)
     {
-        Other[] others = [.. history.Select(other => new Other(TypeInShape.RootOf(other.Shape), other.IsLater))];
-        _root = Add(new Place(TypeInShape.RootOf(stored), TypeInShape.RootOf(current), current.Root, others));
+        Other[] others = [.. history.Select(other => new Other(TypeInShape.RootOf(other.Shape), other))];
+        var root = new Place(TypeInShape.RootOf(stored), TypeInShape.RootOf(current), current.Root, others);
+        _root = Add(root);
         while (_open.TryDequeue(out var place)) Compare(place);
+        var names = stored.Tuples
+            ?? others.FirstOrDefault(other => other.Of is { IsLater: true, Shape.Tuples: not null }).Of.Shape?.Tuples;
+        if (TupleNames.Between(current.Root, names, current.Tuples, owner: null) is { } why)
+            Note(root with { Reading = _root }, new Misreading(why, IsPresent));
+        NoteRemovals();
         _isSafe = _readings.Values.All(reading => reading.Misreadings.Count == 0);
         _readings.Clear();
+        HasAdditions = _added.Count > 0;
+        _removed.Clear();
+        _added.Clear();
     }
 
     /// <summary>What would be misread wherever a value has it, as clauses.</summary>
@@ -34,6 +45,9 @@ internal sealed class Comparison
 
     /// <summary>The stored members that the reading type lacks, each with the name of that type.</summary>
     public IReadOnlyList<string> Unread => _unread;
+
+    /// <summary>Whether the reading type has a member that the stored one lacks, at any place.</summary>
+    private bool HasAdditions { get; }
 
     /// <summary>Returns why a value would be misread, as a clause; null if it is read as it was written.</summary>
     public string? FindIn(ReadOnlyMemory<byte> value)
@@ -101,6 +115,15 @@ internal sealed class Comparison
                 Note(place, EnumChanges.Between(was, now, place.Label, current.Name));
                 break;
             case ({ Texts: not null }, null) when current.Name == "string": break;
+            case ({ Actors: { } was }, { Actors: { } now }):
+                Note(place, was.Except(now).Select(name => new Misreading(
+                    $"{place.Label} has stored a reference to an {name}, which is not an {current.Name} (if the interface was "
+                    + $"renamed, give it [StoredName(\"{name}\")])",
+                    value => value.ToString().StartsWith($"{name}/", StringComparison.Ordinal))));
+                break;
+
+            // Up to c844d11e, only an empty dictionary could have such keys.
+            case ({ Keys: not null }, { Keys: null, Items: not null }) when stored.Keys?.Type is { Members: not null }: break;
             case ({ Members: not null }, { Members: not null }): CompareObjects(place); break;
             case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:
                 if (now.Unique && !was.Unique) Note(place, Retyped(place, HasDuplicates));
@@ -117,21 +140,57 @@ internal sealed class Comparison
         foreach (var name in stored.Type!.Members!.Keys)
         {
             if (Add(place, type => type.Member(name), $"{owner}.{name}") is { } member) place.Reading.Members[name] = member;
-            else if (!current.Knows(name) && !place.IsGuessed) _unread.Add($"{owner}.{name}");
+            else if (!current.HasGivenUp(name)) _removed.Add((place, name));
+            if (!current.Knows(name) && !place.IsGuessed) _unread.Add($"{owner}.{name}");
+            CompareTuples(place, name);
         }
 
-        var later = place.Others.Where(other => other.IsLater).Select(other => other.Type);
-        foreach (var (name, added) in RenamedMembers.Between(stored, current, later))
-            Note(place, new Misreading(
-                $"{owner}.{name} is gone and {added} is new, which looks like a rename (keep the stored name with "
-                + $"[JsonPropertyName(\"{name}\")], or keep {name} with [JsonIgnore] if it is given up)",
-                value => Has(value, name)));
+        var names = current.Type!.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        _added.AddRange(current.Type.Members!.Keys.Except(stored.Type.Members.Keys, names)
+            .Where(name => !stored.HasGivenUp(name) && !place.IsGuessed).Select(name => (place, name)));
         foreach (var name in (current.Type!.Required ?? []).Where(name => stored.Member(name) is null))
             Note(place, new Misreading(
                 $"{owner}.{name} is new and required",
                 value => value.ValueKind == JsonValueKind.Object && !value.TryGetProperty(name, out _)));
         CompareKept(place);
         CompareDerived(place);
+    }
+
+    /// <summary>A shape of an earlier release has no names. Those of the next build that had any are taken for its own.</summary>
+    private void CompareTuples(Place place, string member)
+    {
+        string?[]? NamesIn(TypeInShape type) => type.Type?.Tuples?.GetValueOrDefault(member);
+        var stored = place.Others.Where(other => other.Of.IsLater).Select(other => NamesIn(other.Type))
+            .Prepend(NamesIn(place.Stored)).FirstOrDefault(names => names is not null);
+        var label = $"{place.Current.Name}.{member}";
+        if (TupleNames.Between(label, stored, NamesIn(place.Current), (place.Stored, place.Current)) is { } why)
+            Note(place, new Misreading(why, value => Has(value, member)));
+    }
+
+    /// <summary>To remove members is compatible, and so is to add some. Both at once may be a rename or a move.</summary>
+    private void NoteRemovals()
+    {
+        foreach (var (place, name) in _added.Count == 0 ? [] : _removed.Where(one => !WasServed(one.Place, one.Name)))
+        {
+            var (at, added) = _added.OrderBy(one => one.Place.Reading != place.Reading).First();
+            var (owner, isBeside) = (place.Current.Name, at.Reading == place.Reading);
+            Note(place, new Misreading(
+                $"{owner}.{name} is gone and {(isBeside ? "" : $"{at.Current.Name}.")}{added} is new ("
+                + (isBeside ? $"if that is a rename, put [JsonPropertyName(\"{name}\")] on the new member; " : "")
+                + $"if its data is given up, put [FormerMember(\"{name}\")] on {owner})",
+                value => Has(value, name)));
+        }
+    }
+
+    /// <summary>Whether a build in between has lacked a member, and has not held its data.</summary>
+    private static bool WasServed(Place place, string name)
+    {
+        var later = Array.FindAll(place.Others, other => other.Of.IsLater);
+        return later.Where(other => other.Type.Type?.Members is not null && other.Type.Member(name) is null).Any(other =>
+            other.Type.HasGivenUp(name) || (other.Of.IsStrict
+                ? !new Comparison(place.Stored.Shape, other.Of.Shape, []).HasAdditions
+                : RenamedMembers.Between(place.Stored, other.Type, later.Select(one => one.Type))
+                    .All(one => one.Removed != name)));
     }
 
     /// <summary>A build writes back the members that it does not know, so a value can have more than its shape.</summary>
@@ -164,8 +223,8 @@ internal sealed class Comparison
     }
 
     /// <param name="Type">What another shape has at a place.</param>
-    /// <param name="IsLater">Whether that shape came after the one that wrote.</param>
-    private readonly record struct Other(TypeInShape Type, bool IsLater);
+    /// <param name="Of">That shape.</param>
+    private readonly record struct Other(TypeInShape Type, OtherShape Of);
 
     /// <summary>A place in a value, with the types that have written it and would read it.</summary>
     private sealed record Place(TypeInShape Stored, TypeInShape Current, string Label, Other[] Others)
@@ -182,3 +241,9 @@ internal sealed class Comparison
             [.. Others.Where(one => step(one.Type) is not null).Select(one => one with { Type = step(one.Type)!.Value })];
     }
 }
+
+/// <summary>Another shape that some data has had.</summary>
+/// <param name="Shape">The shape.</param>
+/// <param name="IsLater">Whether it came after the one that wrote.</param>
+/// <param name="IsStrict">Whether its build holds any removal beside an addition.</param>
+internal readonly record struct OtherShape(Shape Shape, bool IsLater, bool IsStrict = true);

@@ -38,10 +38,12 @@ internal sealed class NamedShape(StoredShape stored)
     /// <param name="role">What the type is for.</param>
     /// <param name="kind">The kind of actors that has such data; empty for an event or an effect.</param>
     /// <param name="type">The type.</param>
-    public static NamedShape Of(IRaftCodec codec, ShapeRole role, string kind, Type type)
+    /// <param name="tuples">The names of the tuples in the type itself; null for none.</param>
+    public static NamedShape Of(IRaftCodec codec, ShapeRole role, string kind, Type type, string?[]? tuples = null)
     {
         var (name, isState) = (StoredName.Of(type), role == ShapeRole.State);
-        var stored = new StoredShape { Role = role, Kind = kind, Text = ShapeBuilder.Of(codec, type).ToText() };
+        var stored = new StoredShape { Role = role, Kind = kind, IsStrict = true };
+        stored.Text = (ShapeBuilder.Of(codec, type) with { Tuples = tuples }).ToText();
         if (!isState) (stored.Type, stored.FullType) = (name.Short, name.Full);
         return Of(stored, isState ? StateVersionAttribute.Of(type) : 1);
     }

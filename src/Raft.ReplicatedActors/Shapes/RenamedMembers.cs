@@ -1,8 +1,8 @@
 namespace Raft.ReplicatedActors.Shapes;
 
 /// <summary>
-/// Finds the members of an object that seem to have a new name, so that their stored values would go unread. To remove a member
-/// is harmless, and so is to add one; the two together are a rename if the new one could take the old one's value.
+/// Says which removed members the builds up to c844d11e took for renamed. Such a build has served every other removal, so an
+/// upgrade must not begin to hold it.
 /// </summary>
 internal static class RenamedMembers
 {

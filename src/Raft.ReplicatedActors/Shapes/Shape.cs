@@ -14,6 +14,9 @@ internal sealed record Shape(string Root, SortedDictionary<string, ShapeType>? T
 
     public static Shape Unknown { get; } = new(Any);
 
+    /// <summary>Like <see cref="ShapeType.Tuples"/>, for the tuples in the root's own type.</summary>
+    public string?[]? Tuples { get; init; }
+
     /// <summary>Returns a stored shape; <see cref="Unknown"/> if the text is not one.</summary>
     public static Shape Parse(ByteString text)
     {
@@ -48,6 +51,9 @@ internal sealed class ShapeType
     /// <summary>The members that the type has, but does not read.</summary>
     public string[]? Ignored { get; set; }
 
+    /// <summary>Those of them that it computes. It has given up the others.</summary>
+    public string[]? Computed { get; set; }
+
     public string[]? Required { get; set; }
 
     public bool IgnoresCase { get; set; }
@@ -77,8 +83,15 @@ internal sealed class ShapeType
 
     public bool Flags { get; set; }
 
-    public bool IsValid() => new IEnumerable<string?>?[] { Members?.Values, Ignored, Required, Derived?.Values, Texts?.Values }
-        .All(names => names?.Contains(null) != true);
+    /// <summary>For the members whose types have tuples: the names of all their elements, of which JSON has none.</summary>
+    public SortedDictionary<string, string?[]>? Tuples { get; set; }
+
+    /// <summary>For a reference to an actor: the interfaces that it may have.</summary>
+    public string[]? Actors { get; set; }
+
+    public bool IsValid() => Tuples?.Values.Contains(null) != true
+        && new IEnumerable<string?>?[] { Members?.Values, Ignored, Required, Derived?.Values, Texts?.Values, Actors }
+            .All(names => names?.Contains(null) != true);
 }
 
 /// <summary>A type at some place of a shape.</summary>
@@ -109,6 +122,9 @@ internal readonly record struct TypeInShape(Shape Shape, string Reference)
     /// <summary>Whether the object reads a member, or ignores it on purpose.</summary>
     public bool Knows(string name) => Member(name) is not null
         || Type?.Ignored?.Contains(name, Type.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal) == true;
+
+    /// <summary>Whether the program says that it no longer has a name.</summary>
+    public bool HasGivenUp(string name) => Member(name) is null && Knows(name) && Type!.Computed?.Contains(name) != true;
 
     public TypeInShape? Derived(string discriminator) => Of(Type?.Derived?.GetValueOrDefault(discriminator));
 

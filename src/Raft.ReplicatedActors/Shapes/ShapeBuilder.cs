@@ -1,9 +1,11 @@
 using System.Globalization;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Shapes;
 
@@ -61,6 +63,8 @@ internal sealed class ShapeBuilder
         var json = _contracts.Writing.GetTypeInfo(plain);
         var isConverted = !Fields.IsOfDotNet((converter ?? _contracts.Writing.GetTypeInfo(type).Converter).GetType())
             || !Fields.IsOfDotNet(json.Converter.GetType());
+        if (converter is null && ActorInterface.Is(plain) && _contracts.TypeOf(plain).IsReference)
+            return Define(json, type, converter: null, isKey: false);
         if (isConverted && !plain.IsEnum) return Shape.Any;
         var name = json.Kind == JsonTypeInfoKind.None && !plain.IsEnum
             ? Scalars.NameOf(plain) ?? Shape.Any
@@ -78,6 +82,7 @@ internal sealed class ShapeBuilder
         for (var i = 2; _types.ContainsKey(name) || Scalars.IsName(name) || name == Shape.Any; i++) name = $"{local}#{i}";
         var type = _types[_names[key] = name] = new ShapeType();
         if (json.Type.IsEnum) DescribeEnum(type, json.Type, declared, converter, isKey);
+        else if (json.Kind == JsonTypeInfoKind.None) type.Actors = [.. ActorInterface.NamesFor(json.Type)];
         else if (json.Kind == JsonTypeInfoKind.Object) DescribeObject(type, json);
         else
         {
@@ -93,7 +98,13 @@ internal sealed class ShapeBuilder
         var properties = json.Properties.Where(property => !property.IsExtensionData)
             .OrderBy(property => property.Name, StringComparer.Ordinal).ToLookup(property => IsRead(json, property));
         type.Members = Sorted(properties[true].Select(one => (one.Name, Add(one.PropertyType, one.CustomConverter))));
-        (type.Ignored, type.Required) = (NamesOf(properties[false]), NamesOf(properties[true].Where(one => one.IsRequired)));
+        type.Ignored = NamesOf(properties[false]);
+        type.Computed = NamesOf(properties[false].Where(one => one.Get is not null).ExceptBy(
+            FormerMemberAttribute.Of(json.Type), one => one.Name));
+        type.Required = NamesOf(properties[true].Where(one => one.IsRequired || AllFields.IsCreatedBlank(json)));
+        var tuples = Sorted(properties[true].Select(one => (one.Name, Names: TupleNames.In(one.AttributeProvider as MemberInfo)!))
+            .Where(one => one.Names is not null));
+        type.Tuples = tuples.Count > 0 ? tuples : null;
         (type.IgnoresCase, type.Abstract) = (json.Options.PropertyNameCaseInsensitive, json.Type.IsAbstract);
         if (json.PolymorphismOptions is not { } polymorphism) return;
         type.Discriminator = polymorphism.TypeDiscriminatorPropertyName;

@@ -19,6 +19,9 @@ internal sealed class ShapeEntry
     /// <summary>The version of a state; 0 for anything else.</summary>
     public int Version { get; set; }
 
+    /// <inheritdoc cref="OtherShape.IsStrict"/>
+    public bool Strict { get; set; }
+
     public Shape? Shape { get; set; }
 
     public static ShapeEntry Of(NamedShape named) => new()
@@ -28,6 +31,7 @@ internal sealed class ShapeEntry
         Type = OrNull(named.Stored.Type),
         FullType = OrNull(named.Stored.FullType),
         Version = named.Stored.Role == ShapeRole.State ? named.Version : 0,
+        Strict = named.Stored.IsStrict,
         Shape = named.Shape,
     };
 
@@ -43,6 +47,7 @@ internal sealed class ShapeEntry
                 FullType = FullType ?? "",
                 Text = Shape.ToText(),
                 Since = position,
+                IsStrict = Strict,
             },
             Math.Max(1, Version))
         : null;

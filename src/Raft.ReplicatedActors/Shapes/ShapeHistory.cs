@@ -66,7 +66,7 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
         if (_comparisons.Count >= MaxComparisons) _comparisons.Clear();
         var since = Find(stored.Id)?.Stored.Since ?? long.MaxValue;
         var others = All.Where(other => other.Id != stored.Id && other.Version == reader.Version && other.IsNamedLike(reader))
-            .Select(other => (other.Shape, other.Stored.Since > since));
+            .Select(other => new OtherShape(other.Shape, other.Stored.Since > since, other.Stored.IsStrict));
         return _comparisons[(stored.Id, reader.Id)] = new Comparison(stored.Shape, reader.Shape, others);
     }
 }

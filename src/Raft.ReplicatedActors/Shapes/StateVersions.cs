@@ -17,10 +17,11 @@ internal sealed class StateVersions
     /// <param name="kind">The name of the kind.</param>
     /// <param name="state">The type of its state.</param>
     /// <param name="migrations">All migrations of the program; each raises the version, and no two lead to one type.</param>
-    public StateVersions(StateCodec codec, string kind, Type state, IReadOnlyCollection<Migration> migrations)
+    /// <param name="tuples">The names of the tuples in the type of the state itself; null for none.</param>
+    public StateVersions(StateCodec codec, string kind, Type state, IReadOnlyCollection<Migration> migrations, string?[]? tuples)
     {
         (_codec, _kind) = (codec, kind);
-        _shapes.Add(NamedShape.Of(codec, ShapeRole.State, kind, state));
+        _shapes.Add(NamedShape.Of(codec, ShapeRole.State, kind, state, tuples));
         while (migrations.FirstOrDefault(one => one.To == state) is { } migration)
         {
             _migrations.Insert(0, migration);
@@ -70,7 +71,7 @@ internal sealed class StateVersions
             // The message of the exception may show the state, which is not for callers.
             var verb = index == _migrations.Count ? "read" : "migrated";
             var outcome = Outcomes.Unreadable($"The stored state of {_kind} can't be {verb} by this build ({e.GetType().Name}); "
-                + "it is unchanged. The log of the node has the exception.");
+                + $"it is unchanged. {(e is ActorDefinitionException ? e.Message : "The log of the node has the exception.")}");
             throw new ActorFailedException(outcome.Failed, e) { Outcome = outcome };
         }
 

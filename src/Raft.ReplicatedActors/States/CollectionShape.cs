@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
@@ -59,6 +60,13 @@ internal abstract class CollectionShape(Type definition)
         return (CollectionShape)Activator.CreateInstance(shape.MakeGenericType([type, .. arguments]))!;
     }
 
+    /// <summary>Whether a collection is read as a list, whatever its comparer: as a view, or as pairs of a dictionary.</summary>
+    public bool Ignores(KeyComparison keys, object value) => (IsView && (keys.Comparer is null || keys.Mark == 0))
+        || (value is IDictionary && definition.GetGenericArguments().Length == 1);
+
+    /// <summary>Returns a contract that writes a dictionary as a list of pairs; null if its keys can be names in JSON.</summary>
+    public virtual JsonTypeInfo? AsPairs(JsonSerializerOptions options) => null;
+
     /// <summary>A contract that only reads.</summary>
     public abstract JsonTypeInfo Contract(JsonSerializerOptions options);
 
@@ -115,20 +123,27 @@ internal abstract class CollectionShape<TCollection, TItem, TPlain>()
         : JsonConverter<TCollection>
     {
         private JsonTypeInfo<TPlain>? _plain;
+        private JsonTypeInfo<List<TItem>>? _pairs;
+        private bool? _hasPairs;
 
         public override TCollection Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             var keys = KeyComparison.Read(reader) ?? shape.Implied;
-            return (TCollection)shape.Create(JsonSerializer.Deserialize(ref reader, _plain ??= Plain(options))!, keys);
+            IEnumerable<TItem> items = reader.TokenType == JsonTokenType.StartArray && (_hasPairs ??= HasPairs(options))
+                ? JsonSerializer.Deserialize(ref reader, _pairs ??= Plain<List<TItem>>(options))!
+                : JsonSerializer.Deserialize(ref reader, _plain ??= Plain<TPlain>(options))!;
+            return (TCollection)shape.Create(items, keys);
         }
 
         public override void Write(Utf8JsonWriter writer, TCollection value, JsonSerializerOptions options) =>
             throw new NotSupportedException("These options only read.");
 
+        private bool HasPairs(JsonSerializerOptions options) => shape.AsPairs(options) is not null;
+
         /// <summary>A contract of its own: that of the options may be this converter.</summary>
-        private JsonTypeInfo<TPlain> Plain(JsonSerializerOptions options)
+        private JsonTypeInfo<T> Plain<T>(JsonSerializerOptions options)
         {
-            var json = (JsonTypeInfo<TPlain>)JsonContracts.Reflection.GetTypeInfo(typeof(TPlain), options)!;
+            var json = (JsonTypeInfo<T>)JsonContracts.Reflection.GetTypeInfo(typeof(T), options)!;
             json.NumberHandling = numbers;
             json.MakeReadOnly();
             return json;

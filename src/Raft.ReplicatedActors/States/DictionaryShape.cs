@@ -2,6 +2,9 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -11,8 +14,19 @@ namespace Raft.ReplicatedActors.States;
 /// <typeparam name="TValue">Its values.</typeparam>
 internal sealed class DictionaryShape<TCollection, TKey, TValue>
     : CollectionShape<TCollection, KeyValuePair<TKey, TValue>, Dictionary<TKey, TValue>>
+    where TCollection : IEnumerable<KeyValuePair<TKey, TValue>>
     where TKey : notnull
 {
+    public override JsonTypeInfo? AsPairs(JsonSerializerOptions options)
+    {
+        if (PlainTypes.IsScalar(typeof(TKey)) || typeof(TKey) == typeof(object)) return null;
+        var converter = JsonContracts.Reflection.GetTypeInfo(typeof(TKey), options)!.Converter.GetType();
+        return converter.GetMethod(nameof(JsonConverter<>.WriteAsPropertyName))?.DeclaringType is { } own
+            && !Fields.IsOfDotNet(own)
+                ? null
+                : JsonMetadataServices.CreateIEnumerableInfo<TCollection, KeyValuePair<TKey, TValue>>(options, new());
+    }
+
     protected override object Create(IEnumerable<KeyValuePair<TKey, TValue>> items, KeyComparison? keys)
     {
         var (equality, order) = (keys?.Comparer as IEqualityComparer<TKey>, keys?.Comparer as IComparer<TKey>);

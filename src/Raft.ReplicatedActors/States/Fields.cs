@@ -26,7 +26,13 @@ internal static class Fields
     public static MemberInfo MemberOf(FieldInfo field) =>
         field.DeclaringType!.GetProperty(NameOf(field), Own) ?? (MemberInfo)field;
 
-    public static bool IsIgnored(FieldInfo field) => MemberOf(field).IsDefined(typeof(JsonIgnoreAttribute));
+    /// <summary>Whether the program says that a field need not be kept. The handlers of an event never are.</summary>
+    public static bool IsGivenUp(FieldInfo field) => IsAlwaysIgnored(field) || field.IsDefined(typeof(NonSerializedAttribute))
+        || field.IsDefined(typeof(NotStoredAttribute)) || MemberOf(field).IsDefined(typeof(NotStoredAttribute))
+        || field.DeclaringType!.GetEvent(field.Name, Own) is not null;
+
+    /// <summary>Whether only the code of its own class can assign the field, and only in a constructor.</summary>
+    public static bool IsPrivateReadOnly(FieldInfo field) => MemberOf(field) is FieldInfo { IsInitOnly: true, IsPublic: false };
 
     /// <summary>Whether the program has given the member up, and not only its null or default value.</summary>
     public static bool IsAlwaysIgnored(MemberInfo member) =>
@@ -36,9 +42,21 @@ internal static class Fields
     /// <summary>The field that has the value of a JSON property; null if only its accessors know.</summary>
     public static FieldInfo? Behind(JsonPropertyInfo property) => property.AttributeProvider switch
     {
-        PropertyInfo member => member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", Own),
+        PropertyInfo member => member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", Own)
+            ?? Accessors.FieldOf(member.GetMethod, mayWrap: true),
         var member => member as FieldInfo,
     };
+
+    /// <summary>Whether a JSON property has a field. That of an overridden property is out of use, unlike a hidden one.</summary>
+    public static bool Covers(JsonPropertyInfo property, FieldInfo field) =>
+        Behind(property)?.HasSameMetadataDefinitionAs(field) == true
+        || (property.AttributeProvider is PropertyInfo { GetMethod: { } own }
+            && MemberOf(field) is PropertyInfo { GetMethod: { } other }
+            && own.GetBaseDefinition().HasSameMetadataDefinitionAs(other.GetBaseDefinition()));
+
+    /// <summary>Whether two types have the same authors: their assemblies' names begin alike, as Shop.Api and Shop do.</summary>
+    public static bool AreOfOneProgram(Type one, Type other) =>
+        one.Assembly.GetName().Name!.Split('.')[0] == other.Assembly.GetName().Name!.Split('.')[0];
 
     public static bool IsOfDotNet(Type type) =>
         type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));

@@ -18,11 +18,11 @@ internal static class Fingerprint
     public static bool Sees(Type type) =>
         type.IsValueType || type == typeof(StringBuilder) || type.IsAssignableTo(typeof(IEnumerable));
 
-    /// <param name="value">The field's value.</param>
-    /// <param name="byIdentity">Whether objects other than collections count only by their identity, not by their fields.</param>
-    public static int Of(object? value, bool byIdentity = false) => Of(value, byIdentity, MaxDepth);
+    /// <param name="value">The data.</param>
+    /// <param name="isOwn">Whether the fields of a class count, and not only the identity of its objects; null for all.</param>
+    public static int Of(object? value, Predicate<Type>? isOwn = null) => Of(value, isOwn, MaxDepth);
 
-    private static int Of(object? value, bool byIdentity, int depth)
+    private static int Of(object? value, Predicate<Type>? isOwn, int depth)
     {
         if (value is null) return 0;
         var type = value.GetType();
@@ -36,12 +36,12 @@ internal static class Fingerprint
         {
             // The order of a hash table may differ in its copy.
             var factor = value is IList || type.Name is "Queue`1" or "Stack`1" or "LinkedList`1" ? 31 : 1;
-            foreach (var item in (IEnumerable)value) hash = (hash * factor) + HashCode.Combine(Of(item, byIdentity, depth - 1));
+            foreach (var item in (IEnumerable)value) hash = (hash * factor) + HashCode.Combine(Of(item, isOwn, depth - 1));
             return hash;
         }
 
-        if (byIdentity && !type.IsValueType) return RuntimeHelpers.GetHashCode(value);
-        foreach (var field in fields) hash = HashCode.Combine(hash, Of(field.GetValue(value), byIdentity, depth - 1));
+        if (!type.IsValueType && isOwn?.Invoke(type) == false) return RuntimeHelpers.GetHashCode(value);
+        foreach (var field in fields) hash = HashCode.Combine(hash, Of(field.GetValue(value), isOwn, depth - 1));
         return hash;
     }
 
@@ -52,6 +52,6 @@ internal static class Fingerprint
             || one.Name == typeof(ICollection<>).Name || one.Name == typeof(IReadOnlyCollection<>).Name);
         if (isCollection && !type.IsValueType) return null;
         return [.. Fields.Of(type).Where(field =>
-            (type.IsValueType || !Fields.IsOfDotNet(field.DeclaringType!)) && !Fields.IsIgnored(field))];
+            (type.IsValueType || !Fields.IsOfDotNet(field.DeclaringType!)) && !Fields.IsGivenUp(field))];
     }
 }

@@ -19,7 +19,7 @@ internal sealed class Identity
         if (type.IsValueType) return;
         if (json.Kind == JsonTypeInfoKind.Object)
         {
-            IsMutable = Fields.Of(type).Any(field => !field.IsInitOnly && !Fields.IsAlwaysIgnored(field))
+            IsMutable = Fields.Of(type).Any(field => !field.IsInitOnly && !Fields.IsGivenUp(field))
                 || unstored.Any(field => !field.FieldType.IsArray && IsMutableCollection(field.FieldType));
             IsEquality = type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType == typeof(object);
         }

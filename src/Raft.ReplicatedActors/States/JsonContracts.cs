@@ -52,7 +52,9 @@ internal sealed class JsonContracts
 
     public StoredType TypeOf(Type type) => _types.GetOrAdd(type, static (one, self) => self.NewType(one), this);
 
-    public TypeGraph GraphOf(Type root) => _graphs.GetOrAdd(root, static (one, self) => new TypeGraph(self.TypeOf(one)), this);
+    public TypeGraph GraphOf(Type root) => _graphs.GetOrAdd(root, static (one, self) => self.NewGraph(one), this);
+
+    private TypeGraph NewGraph(Type root) => new(TypeOf(root), Writing.GetTypeInfo(root));
 
     /// <summary>A boxed value of a nullable type is one of the underlying type.</summary>
     private StoredType NewType(Type type)
@@ -74,6 +76,7 @@ internal sealed class JsonContracts
             DictionaryKeyPolicy = null,
         };
         options.Converters.Add(ReferenceConverter.Instance);
+        options.Converters.Add(ProtobufConverter.Instance);
         options.MakeReadOnly();
         return options;
     }
@@ -81,17 +84,19 @@ internal sealed class JsonContracts
     private JsonTypeInfo ForWriting(Type type, JsonSerializerOptions options)
     {
         var json = Find(type, options);
-        if (type == typeof(object) && _plain.ReferenceHandler is null) return SerializationWarnings.ForObject(json, _plain);
+        var shape = HasReferences ? null : ShapeOf(json);
+        json = shape?.AsPairs(options) ?? json;
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
         if (HasProperties(json)) OmittedDefaults.WriteWhereNeeded(json, Reading);
-        SerializationWarnings.AddTo(json, HasReferences ? null : ShapeOf(json));
+        Doubts.AddTo(json, shape);
         return json;
     }
 
     private JsonTypeInfo ForReading(Type type, JsonSerializerOptions options, bool hasComparers)
     {
         var json = Find(type, options);
-        bool IsConverted(CollectionShape? shape) => shape is not null && !HasReferences && (hasComparers || shape.NeedsConverter);
+        bool IsConverted(CollectionShape? shape) =>
+            shape is not null && !HasReferences && (hasComparers || shape.NeedsConverter || shape.AsPairs(options) is not null);
         if (ShapeOf(json) is { } own && IsConverted(own)) return own.Contract(options);
         OrdinaryTypes.KeepOrderOfStack(json);
         if (!HasProperties(json)) return json;

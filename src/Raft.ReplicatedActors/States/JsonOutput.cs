@@ -1,14 +1,8 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
-
-/// <summary>Something in a value that reading may not restore.</summary>
-/// <param name="Why">What it is and what to do, as sentences.</param>
-/// <param name="Content">A hash of it, which must be the same after reading.</param>
-internal readonly record struct SerializationWarning(string Why, int Content = 0);
 
 /// <summary>
 /// The JSON that this thread is writing. The callbacks of contracts get nothing but the value, so they report to it here.
@@ -28,61 +22,32 @@ internal sealed class JsonOutput
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private readonly List<(int Offset, int Tabs)> _marks = [];
     private readonly Utf8JsonWriter _writer;
-    private Dictionary<SerializationWarning, int>? _warnings;
-    private SerializationWarning? _sought;
-    private object? _root;
-    private bool _isState;
+    private bool _isInDoubt;
+    private bool _hasOptionalFields;
 
     /// <summary>The serializer does not count the levels within a <see cref="JsonElement"/>, but reading does.</summary>
     private JsonOutput(int maxDepth) => _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { MaxDepth = maxDepth });
 
-    /// <summary>Whether a state is being written, of which more must survive than of a message.</summary>
-    public static bool IsState => _current is { _isState: true };
+    /// <inheritdoc cref="AllFields.IsOptional"/>
+    public static bool HasOptionalFields => _current is { _hasOptionalFields: true };
 
-    /// <summary>Returns the JSON of a value, and how often each warning arose; null if none did.</summary>
-    public static byte[] Write<T>(
-        T value, JsonTypeInfo<T> json, bool isState, out Dictionary<SerializationWarning, int>? warnings) =>
-        Write(value, json, isState, sought: null, out warnings);
-
-    /// <summary>Returns the properties that lead to a warning, each after a dot. Only an exception learns them.</summary>
-    public static string PathOf<T>(SerializationWarning warning, T value, JsonTypeInfo<T> json, bool isState)
-    {
-        try
-        {
-            Write(value, json, isState, warning, out _);
-            return "";
-        }
-        catch (JsonException e)
-        {
-            return e.Path?[1..] ?? "";
-        }
-    }
-
-    public static bool IsRoot(object value) => ReferenceEquals(_current?._root, value);
-
-    public static void Report(SerializationWarning warning)
-    {
-        if (_current is not { } output) return;
-        if (warning == output._sought) throw new JsonException();
-        CollectionsMarshal.GetValueRefOrAddDefault(output._warnings ??= [], warning, out _)++;
-    }
+    /// <summary>The value has something that only a comparison can judge.</summary>
+    public static void Doubt() => _current?._isInDoubt = true;
 
     /// <summary>Gives the collection that is written next a mark of <see cref="KeyComparison"/>.</summary>
     public static void Mark(int tabs) =>
         _current?._marks.Add(((int)_current._writer.BytesCommitted + _current._writer.BytesPending, tabs));
 
-    private static byte[] Write<T>(
-        T value, JsonTypeInfo<T> json, bool isState, SerializationWarning? sought,
-        out Dictionary<SerializationWarning, int>? warnings)
+    public static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, out bool isInDoubt)
     {
         var maxDepth = JsonContracts.MaxDepthOf(json.Options);
         var (outer, output) = (_current, _idle?._writer.Options.MaxDepth == maxDepth ? _idle : new JsonOutput(maxDepth));
         (_current, _idle) = (output, null);
-        (output._isState, output._sought, output._root) = (isState, sought, typeof(T).IsValueType ? null : (object?)value);
+        (output._hasOptionalFields, output._isInDoubt) = (hasOptionalFields, false);
         try
         {
             JsonSerializer.Serialize(output._writer, value, json);
-            warnings = output._warnings;
+            isInDoubt = output._isInDoubt;
             return output._marks.Count == 0 ? output._bytes.WrittenSpan.ToArray() : output.WithMarks();
         }
         finally
@@ -90,7 +55,6 @@ internal sealed class JsonOutput
             output._writer.Reset();
             output._bytes.ResetWrittenCount();
             output._marks.Clear();
-            (output._warnings, output._root) = (null, null);
             (_current, _idle) = (outer, output._bytes.Capacity <= MaxIdleBytes ? output : null);
         }
     }

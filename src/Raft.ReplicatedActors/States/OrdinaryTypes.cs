@@ -1,7 +1,7 @@
-using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -10,18 +10,14 @@ namespace Raft.ReplicatedActors.States;
 /// <summary>Changes the contracts of ordinary types that System.Text.Json does not read as it wrote them.</summary>
 internal static class OrdinaryTypes
 {
-    /// <summary>Adds the items of a value tuple, and setters for collections that have none.</summary>
+    /// <summary>Adds the items of a value tuple, and the fields of any other object.</summary>
     public static JsonTypeInfo WithAllMembers(JsonTypeInfo json)
     {
         if (json.Type.IsValueType && json.Type.IsAssignableTo(typeof(ITuple)) && Fields.IsOfDotNet(json.Type))
             return json.Properties.Any(property => property.Get is not null) ? json : WithItems(json);
-        foreach (var property in json.Properties)
-        {
-            if (property is { Get: not null, Set: null } && IsCollection(property.PropertyType)
-                && Fields.Behind(property) is { } field)
-                property.Set = field.SetValue;
-        }
-
+        AllFields.AddTo(json);
+        foreach (var former in FormerMemberAttribute.Of(json.Type).Except(json.Properties.Select(one => one.Name)).ToArray())
+            json.Properties.Add(json.CreateJsonPropertyInfo(typeof(JsonElement), former));
         return json;
     }
 
@@ -79,8 +75,6 @@ internal static class OrdinaryTypes
     public static bool IsPopulated(JsonTypeInfo owner, JsonPropertyInfo property) =>
         (property.ObjectCreationHandling ?? owner.PreferredPropertyObjectCreationHandling
             ?? owner.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
-
-    private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
 
     private static object Created(object target, Action<object, object?> set, CollectionShape shape)
     {

@@ -20,10 +20,16 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>The program's codec.</summary>
     public IRaftCodec Plain { get; }
 
+    /// <summary>Whether only states are refused.</summary>
+    private bool IsAfterCommit { get; init; }
+
     /// <summary>What the writer puts in place of half a surrogate pair.</summary>
     private static ReadOnlySpan<byte> ReplacementCharacter => "\\uFFFD"u8;
 
     public static StateCodec Of(IRaftCodec codec) => codec as StateCodec ?? new StateCodec(codec);
+
+    /// <summary>Returns a codec for the results of committed commands. A refusal would stop every node.</summary>
+    public static StateCodec AfterCommit(JsonRaftCodec codec) => new(codec) { IsAfterCommit = true };
 
     /// <inheritdoc/>
     /// <exception cref="ActorDefinitionException">The value would not be read as it was written.</exception>
@@ -35,9 +41,7 @@ internal sealed class StateCodec : IStateCodec
             return;
         }
 
-        var written = JsonOutput.Write(value, Contract<T>(), isState: false, out var warnings);
-        if (warnings is not null) ReadBack(value, written, isState: false, warnings);
-        bytes.Write(written);
+        bytes.Write(WriteChecked(value, isState: false));
     }
 
     /// <inheritdoc/>
@@ -58,74 +62,74 @@ internal sealed class StateCodec : IStateCodec
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
-        var written = WriteChecked(state);
+        var written = WriteChecked(state, isState: true);
         if (unknown is not UnknownMembers members) return written;
-        var known = JsonOutput.Write(ReadJson<T>(members.Stored.Span, out _), Contract<T>(), isState: true, out _);
+        var known = JsonOutput.Write(ReadJson<T>(members.Stored.Span, out _), Contract<T>(), hasOptionalFields: true, out _);
         return members.AddTo(written, known);
     }
 
-    /// <summary>Whether no code can change a state that this codec has read.</summary>
-    /// <param name="declared">The type as which it was read.</param>
-    /// <param name="state">The state.</param>
+    /// <summary>Whether a value of a class is read as that class where a base type is declared.</summary>
+    public bool KeepsClass(Type declared, Type value) => _json is null || declared == value
+        || (_json.TypeOf(declared) is var stored && (stored.Converter is not null || stored.Element is not null
+            || stored.Json.PolymorphismOptions?.DerivedTypes
+                .Any(one => one.DerivedType == value && one.TypeDiscriminator is not null) == true));
+
+    /// <inheritdoc/>
     public bool IsImmutable(Type declared, object state) =>
         _json?.GraphOf(declared).IsImmutable == true || Immutability.IsDeep(state.GetType());
 
-    /// <summary>Reading a state back costs more than writing it, so only one that may differ is read and compared.</summary>
-    private byte[] WriteChecked<T>(T state)
+    /// <summary>
+    /// The one way of every value. Reading it back costs more than writing it, so that is left out where its type has a proof.
+    /// </summary>
+    private byte[] WriteChecked<T>(T value, bool isState, bool hasOptionalFields = false)
     {
         var graph = _json!.GraphOf(typeof(T));
         byte[] written;
-        Dictionary<SerializationWarning, int>? warnings;
+        bool isInDoubt;
         try
         {
-            written = JsonOutput.Write(state, Contract<T>(), isState: true, out warnings);
+            written = JsonOutput.Write(value, (JsonTypeInfo<T>)graph.Contract, hasOptionalFields, out isInDoubt);
         }
         catch (Exception e) when (WriteFailures.Is(e))
         {
-            throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, state));
+            throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, value, PathOf<T>(isState)));
         }
 
-        var mayDiffer = warnings is not null || graph.MayDiffer || written.AsSpan().IndexOf(ReplacementCharacter) >= 0
-            || HasReference(written) || Sharing.IsIn(graph, state);
-        if (mayDiffer && Differences.Find(graph.Root, state, ReadBack(state, written, isState: true, warnings)) is { } difference)
-            throw new ActorDefinitionException(difference);
-        return written;
+        if (!isInDoubt && !graph.MayDiffer && written.AsSpan().IndexOf(ReplacementCharacter) < 0 && !HasReference(written)
+            && !(isState && Sharing.IsIn(graph, value)))
+            return written;
+        var differences = new Differences(keepsIdentity: isState);
+        var why = ReadBack<T>(written, out var copy) ?? differences.Find(graph.Root, value, copy, PathOf<T>(isState));
+        return (why is not null || differences.HasExcused) && graph.HasOptionalFields && !hasOptionalFields
+            ? WriteChecked(value, isState, hasOptionalFields: true)
+            : why is null || (IsAfterCommit && !isState) ? written : throw new ActorDefinitionException(why);
     }
+
+    private static ValuePath PathOf<T>(bool isState) => ValuePath.Root(isState ? "State" : NameOf<T>());
+
+    private static string NameOf<T>() => typeof(T).Name.Split('`')[0];
 
     /// <summary>A reference can't be read everywhere, for example not into a parameter of a constructor.</summary>
     private bool HasReference(ReadOnlySpan<byte> written) => _json!.HasReferences && written.IndexOf("\"$ref\""u8) >= 0;
 
-    /// <summary>
-    /// Returns the copy of a value. A warning is no loss yet: the property may be computed, or a constructor may restore it. So
-    /// the copy of such a value is written again, and is sound if that raises the same warnings.
-    /// </summary>
-    private T ReadBack<T>(T value, byte[] written, bool isState, Dictionary<SerializationWarning, int>? warnings)
+    /// <returns>Why the value can't be read, as sentences; null if it can.</returns>
+    private string? ReadBack<T>(byte[] written, out T? copy)
     {
-        T copy;
         try
         {
             copy = ReadJson<T>(written, out _);
+            return null;
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
-            var remedy = warnings?.Keys.First().Why ?? (HasReference(written)
+            var remedy = HasReference(written)
                 ? "With ReferenceHandler.Preserve, give shared objects to setters, not to constructors."
-                : "Its constructors and setters must accept every value that it can hold.");
-            throw new ActorDefinitionException(
-                $"{typeof(T).Name} can be written as JSON, but not read: {e.GetBaseException().Message} {remedy}");
+                : e.InnerException is NotSupportedException
+                    ? "Use another type, such as a list or a dictionary, or add a [JsonConverter]."
+                    : "Its constructors and setters must accept every value that it can hold.";
+            copy = default;
+            return $"{NameOf<T>()} can be written as JSON, but not read: {(e.InnerException ?? e).Message} {remedy}";
         }
-
-        if (warnings is null) return copy;
-        var json = Contract<T>();
-        JsonOutput.Write(copy, json, isState, out var again);
-        foreach (var (warning, count) in warnings)
-        {
-            if ((again?.GetValueOrDefault(warning) ?? 0) < count)
-                throw new ActorDefinitionException(
-                    $"JSON does not keep {typeof(T).Name}{JsonOutput.PathOf(warning, value, json, isState)}. {warning.Why}");
-        }
-
-        return copy;
     }
 
     private T ReadJson<T>(ReadOnlySpan<byte> bytes, out ICollection<string>? unknown)

@@ -1,7 +1,8 @@
 using System.Collections;
 using System.Reflection;
-using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -16,7 +17,8 @@ internal sealed class StoredType
     public StoredType(JsonTypeInfo json, JsonContracts contracts)
     {
         (Json, _contracts) = (json, contracts);
-        IsOpaque = !Fields.IsOfDotNet(json.Converter.GetType());
+        Converter = Fields.IsOfDotNet(json.Converter.GetType()) ? null : json.Converter.GetType();
+        Shape = json.Kind == JsonTypeInfoKind.None ? null : CollectionShape.Of(json.Type);
         if (json.Kind == JsonTypeInfoKind.Dictionary)
             _entries = typeof(StoredType).GetMethod(nameof(Entries), BindingFlags.Static | BindingFlags.NonPublic)!
                 .MakeGenericMethod(json.KeyType!, json.ElementType!)
@@ -30,8 +32,16 @@ internal sealed class StoredType
 
     public Type Type => Json.Type;
 
-    /// <summary>Whether a converter of the program stores it, and decides what counts.</summary>
-    public bool IsOpaque { get; }
+    /// <summary>The class of the converter that stores it; null if JSON does that by itself.</summary>
+    public Type? Converter { get; }
+
+    /// <summary>Whether it is a reference to an actor.</summary>
+    public bool IsReference => Converter?.DeclaringType == typeof(ReferenceConverter);
+
+    public CollectionShape? Shape { get; }
+
+    /// <summary>Whether it is a set or a dictionary, whose order may differ in its copy.</summary>
+    public bool IsUnordered => Identity.IsSet || Json.KeyType is not null || Shape?.Implied is not null;
 
     public StoredMember[] Members { get; } = [];
 
@@ -64,33 +74,26 @@ internal sealed class StoredType
 
     /// <summary>Returns the elements of a collection; their keys are null unless it is a dictionary.</summary>
     public IEnumerable<(object? Key, object? Value)> ElementsOf(object collection) =>
-        _entries?.Invoke(collection) ?? (collection as IEnumerable)?.Cast<object?>().Select(item => ((object?)null, item)) ?? [];
+        _entries?.Invoke(collection)
+        ?? (collection as IEnumerable ?? (IEnumerable?)Type.GetMethod(nameof(Memory<>.ToArray))?.Invoke(collection, null))?
+            .Cast<object?>().Select(item => ((object?)null, item))
+        ?? [];
 
     private static IEnumerable<(object?, object?)> Entries<TKey, TValue>(object dictionary) =>
         (dictionary as IEnumerable<KeyValuePair<TKey, TValue>>)?.Select(entry => ((object?)entry.Key, (object?)entry.Value))
+        ?? (dictionary as IDictionary)?.Keys.Cast<object>().Select(key => ((object?)key, ((IDictionary)dictionary)[key]))
         ?? [];
 
     private static (StoredMember[] Members, FieldInfo[] Unstored) MembersOf(JsonTypeInfo json, JsonContracts contracts)
     {
-        var all = json.Properties.Where(property => IsStored(json, property))
-            .Select(property => new StoredMember(property, contracts)).ToArray();
+        var all = json.Properties.Where(property => AllFields.IsStored(json, property)).ToArray();
 
-        // Tuples and pairs keep their items in private fields, and are known to restore them.
-        var isTuple = Fields.IsOfDotNet(json.Type)
-            && (json.Type.IsAssignableTo(typeof(ITuple)) || json.Type.Name == typeof(KeyValuePair<,>).Name);
-        var others = Fields.Of(json.Type).Where(field => !all.Any(member => member.Covers(field))).ToArray();
-
-        // If all fields are stored, a property without one is only another way to them.
+        // A property without a field is only another way to the fields.
         return (
-            [.. all.Where(member => !member.Property.IsExtensionData && (member.Field is not null || others.Length > 0))],
-            [.. others.Where(field => !isTuple && !Fields.IsAlwaysIgnored(field))]);
+            [.. all.Where(property => !property.IsExtensionData).Select(property => new StoredMember(property, contracts))
+                .Where(member => member.Field is not null)],
+            [.. Fields.Of(json.Type).Where(field => !all.Any(one => Fields.Covers(one, field)) && !Fields.IsGivenUp(field))]);
     }
-
-    private static bool IsStored(JsonTypeInfo json, JsonPropertyInfo property) =>
-        property.Get is not null
-        && (property.AttributeProvider is not MemberInfo member || !Fields.IsAlwaysIgnored(member))
-        && (property.Set is not null || property.AssociatedParameter is not null
-            || (OrdinaryTypes.IsPopulated(json, property) && Fields.Behind(property) is { FieldType.IsValueType: false }));
 }
 
 /// <summary>A property or field that is written and read again.</summary>
@@ -103,21 +106,22 @@ internal sealed class StoredMember(JsonPropertyInfo property, JsonContracts cont
     public JsonPropertyInfo Property => property;
 
     /// <summary>Its name in the program.</summary>
-    public string Name => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
+    public string Name => property.AttributeProvider is FieldInfo own
+        ? Fields.NameOf(own)
+        : (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 
     /// <summary>The field that has its value; null if only its accessors know.</summary>
     public FieldInfo? Field { get; } = Fields.Behind(property);
 
     /// <summary>Null if the member has a converter of the program.</summary>
-    public StoredType? Type => IsOpaque ? null : _type ??= contracts.TypeOf(property.PropertyType);
+    public StoredType? Type => Converter is not null ? null : _type ??= contracts.TypeOf(property.PropertyType);
 
-    private bool IsOpaque { get; } = property.CustomConverter is { } converter && !Fields.IsOfDotNet(converter.GetType());
+    /// <summary>The class of that converter. JSON wraps it in one of its own for a nullable value.</summary>
+    public Type? Converter { get; } = new[]
+    {
+        property.CustomConverter?.GetType(),
+        (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonConverterAttribute>()?.ConverterType,
+    }.FirstOrDefault(converter => converter is not null && !Fields.IsOfDotNet(converter));
 
     public object? ValueIn(object owner) => property.Get!(owner);
-
-    /// <summary>The field of an overridden property is out of use; that of a hidden one is not.</summary>
-    public bool Covers(FieldInfo field) => Field?.HasSameMetadataDefinitionAs(field) == true
-        || (property.AttributeProvider is PropertyInfo { GetMethod: { } own }
-            && Fields.MemberOf(field) is PropertyInfo { GetMethod: { } other }
-            && own.GetBaseDefinition().HasSameMetadataDefinitionAs(other.GetBaseDefinition()));
 }

@@ -1,9 +1,10 @@
+using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
 
-/// <summary>All types that a state may contain. It says up front which checks their values need; most need none.</summary>
+/// <summary>All types that a value may contain. It says up front which checks their values need; most need none.</summary>
 internal sealed class TypeGraph
 {
     private const int Many = 2;
@@ -13,19 +14,27 @@ internal sealed class TypeGraph
     private readonly HashSet<StoredType> _shareable;
     private readonly HashSet<StoredType> _leading;
 
-    public TypeGraph(StoredType root)
+    public TypeGraph(StoredType root, JsonTypeInfo contract)
     {
-        Root = root;
+        (Root, Contract) = (root, contract);
         Count(root, paths: 1);
         var types = _paths.Keys;
         _shareable = [.. types.Where(IsShareable)];
         _leading = [.. types.Where(type => _shareable.Contains(type) || Below(type).Overlaps(_shareable))];
         var cutsCycles = root.Json.Options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
-        MayDiffer = types.Any(type => !PlainTypes.IsRestored(type) || (cutsCycles && Below(type).Contains(type)));
-        IsImmutable = !root.IsOpaque && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
+        MayDiffer = types.Any(type => !PlainTypes.IsRestored(type) || (cutsCycles && Below(type).Contains(type))
+            || (type.IsUnordered && Below(type).Any(part => Fields.Of(part.Type).Any(IsIgnoredByProgram))));
+        HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
+        IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
     }
 
     public StoredType Root { get; }
+
+    /// <summary>The contract that writes the root, which may be nullable.</summary>
+    public JsonTypeInfo Contract { get; }
+
+    /// <inheritdoc cref="AllFields.IsOptional"/>
+    public bool HasOptionalFields { get; }
 
     /// <summary>Whether only a comparison shows if a value is read as it was written.</summary>
     public bool MayDiffer { get; }
@@ -38,6 +47,10 @@ internal sealed class TypeGraph
 
     /// <summary>Whether that holds for the type, or for one that it contains.</summary>
     public bool LeadsToShared(StoredType type) => _leading.Contains(type);
+
+    /// <summary>Elements of a set that differ only in such a field become one.</summary>
+    private static bool IsIgnoredByProgram(FieldInfo field) =>
+        !Fields.IsOfDotNet(field.DeclaringType!) && Fields.IsGivenUp(field);
 
     private static IEnumerable<StoredType> PartsOf(StoredType type) =>
         type.Members.Select(member => member.Type).Concat(type.Derived).Append(type.Element).OfType<StoredType>();

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Raft.ReplicatedActors.States;
 
-/// <summary>The way to a part of a state, as a program would write it: <c>State.ByProduct["a"].Count</c>.</summary>
+/// <summary>The way to a part of a value, as a program would write it: <c>State.ByProduct["a"].Count</c>.</summary>
 internal sealed class ValuePath
 {
     private const int MaxShown = 40;
@@ -13,7 +13,7 @@ internal sealed class ValuePath
 
     private ValuePath(ValuePath? parent, object? step, bool isMember) => (_parent, _step, _isMember) = (parent, step, isMember);
 
-    public static ValuePath State { get; } = new(parent: null, nameof(State), isMember: true);
+    public static ValuePath Root(string name) => new(parent: null, name, isMember: true);
 
     public ValuePath Member(string name) => new(this, name, isMember: true);
 

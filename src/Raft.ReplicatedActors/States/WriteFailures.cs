@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
 
-/// <summary>Finds the part of a state that can't be written, by writing smaller and smaller parts of it.</summary>
+/// <summary>Finds the part of a value that can't be written, by writing smaller and smaller parts of it.</summary>
 internal static class WriteFailures
 {
     /// <summary>Bounds the search in a long chain of objects.</summary>
@@ -22,9 +22,9 @@ internal static class WriteFailures
         + "set ReferenceHandler.Preserve in the codec's options.";
 
     /// <summary>Returns sentences with the path and the remedy.</summary>
-    public static string Explain(Exception failure, JsonContracts contracts, StoredType root, object? state)
+    public static string Explain(Exception failure, JsonContracts contracts, StoredType root, object? value, ValuePath path)
     {
-        var part = new Part(root, state, ValuePath.State);
+        var part = new Part(root, value, path);
         var steps = new List<Part> { part };
         while (steps.Count < MaxSteps && part.Value is not null && PartsOf(part, contracts).FirstOrDefault(Fails) is { } inner)
         {

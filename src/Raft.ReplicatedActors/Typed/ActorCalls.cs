@@ -33,7 +33,9 @@ public static class ActorCalls
     public static void RemindEvery<TActor>(this ActorContext context, string reminder, TimeSpan period, Action<TActor> call)
         where TActor : IActor => context.RemindEvery(reminder, period, CommandOf(call));
 
-    /// <summary>Calls a method of this actor again and again, like <see cref="ActorContext.StartTimer"/>.</summary>
+    /// <summary>
+    /// Calls a method of this actor again and again, like <see cref="ActorContext.StartTimer(string, TimeSpan, ICommand)"/>.
+    /// </summary>
     /// <typeparam name="TActor">An interface of this actor.</typeparam>
     /// <param name="context">The handler's context.</param>
     /// <param name="timer">The timer's name.</param>
@@ -41,6 +43,17 @@ public static class ActorCalls
     /// <param name="call">Calls the method.</param>
     public static void StartTimer<TActor>(this ActorContext context, string timer, TimeSpan period, Action<TActor> call)
         where TActor : IActor => context.StartTimer(timer, period, CommandOf(call));
+
+    /// <summary>Calls a method of this actor again and again, and the first time after another pause.</summary>
+    /// <typeparam name="TActor">An interface of this actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="timer">The timer's name.</param>
+    /// <param name="dueTime">The pause before the first tick.</param>
+    /// <param name="period">The pause before each further tick.</param>
+    /// <param name="call">Calls the method.</param>
+    public static void StartTimer<TActor>(
+        this ActorContext context, string timer, TimeSpan dueTime, TimeSpan period, Action<TActor> call)
+        where TActor : IActor => context.StartTimer(timer, dueTime, period, CommandOf(call));
 
     /// <summary>Calls any method of another actor by a durable message, like <see cref="ActorContext.Tell"/>.</summary>
     /// <typeparam name="TActor">The interface of the other actor.</typeparam>

@@ -52,11 +52,15 @@ internal sealed class ActorInterface
     public static ActorInterface? Find(string name, Type declared)
     {
         if (Is(declared) && Of(declared) is var own && own.Name == name) return own;
-        var listed = declared.Assembly.GetCustomAttributes<ActorProxyAttribute>().Select(one => one.Actor);
-        return Known.Keys.Union(listed)
+        return Known.Keys.Union(ListedBeside(declared))
             .Where(type => !type.ContainsGenericParameters && type.IsAssignableTo(declared) && StoredName.Of(type).Local == name)
             .ToArray() is [var only] ? Of(only) : null;
     }
+
+    /// <summary>Returns the names of an interface, and of those in its assembly that derive from it, in order.</summary>
+    public static IEnumerable<string> NamesFor(Type declared) => ListedBeside(declared).Append(declared)
+        .Where(type => !type.ContainsGenericParameters && type.IsAssignableTo(declared))
+        .Select(type => StoredName.Of(type).Local).Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Returns a reference that uses the client of the running handler.</summary>
     /// <param name="key">The key, in any spelling of its type.</param>
@@ -65,6 +69,9 @@ internal sealed class ActorInterface
 
     /// <summary>Returns a reference to no actor, whose calls can only be recorded.</summary>
     public ActorProxy Refer() => _prototype.To(this, name: "");
+
+    private static IEnumerable<Type> ListedBeside(Type declared) =>
+        declared.Assembly.GetCustomAttributes<ActorProxyAttribute>().Select(one => one.Actor);
 
     private static bool IsKeyed(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IActor<>);
 

@@ -60,11 +60,22 @@ public abstract class ActorProxy : IActor
 
     internal abstract Task<ActorReading<TAnswer>> ReadAsync<TAnswer>(IQuery<TAnswer> query, CancellationToken cancellationToken);
 
+    /// <summary>An awaited call has no result here, so the rest of an asynchronous function would never run.</summary>
+    /// <exception cref="ActorDefinitionException">It does more than await one call.</exception>
+    internal void RequireOneCall(Delegate call)
+    {
+        if (!OneCall.IsAllOf(call.Method))
+            throw new ActorDefinitionException(
+                $"The function must only call one method of {Interface.Type.Name}, but it goes on after an await: use one "
+                + "function for each call.");
+    }
+
     /// <summary>Returns the message of the one call that a function makes, and sends nothing.</summary>
     /// <exception cref="ActorDefinitionException">It makes none, or several.</exception>
     internal object MessageOf<TActor>(Action<TActor> call)
     {
         ArgumentNullException.ThrowIfNull(call);
+        RequireOneCall(call);
         var recorded = new List<object>();
         call((TActor)(object)With(Options with { Recorded = recorded }));
         return recorded is [var only] ? only : throw new ActorDefinitionException(
@@ -93,8 +104,11 @@ public abstract class ActorProxy<TActor> : ActorProxy
         Record<TResult>(command) ?? Client.AskAsync<ActorOf<TActor>, TResult>(Name, command, Options.Key, cancellationToken);
 
     /// <summary>Sends a command without a result, and waits until it is handled.</summary>
+    /// <remarks>A recorded one ends at once, so that a helper which awaits it shows its further calls.</remarks>
     protected Task Command(ICommand command, CancellationToken cancellationToken) =>
-        Record<bool>(command) ?? Client.TellAsync<ActorOf<TActor>>(Name, command, Options.Key, cancellationToken);
+        Record<bool>(command) is not null
+            ? Task.CompletedTask
+            : Client.TellAsync<ActorOf<TActor>>(Name, command, Options.Key, cancellationToken);
 
     /// <summary>Asks a query.</summary>
     protected Task<TAnswer> Query<TAnswer>(IQuery<TAnswer> query, CancellationToken cancellationToken) =>
@@ -108,7 +122,7 @@ public abstract class ActorProxy<TActor> : ActorProxy
         if (Options.Key is not null)
             throw new ActorDefinitionException(
                 "A one-way call of an actor takes effect once, and can't have an idempotency key.");
-        caller.Add(new TellActor(typeof(TActor), Name, command));
+        caller.Add(new TellActor(typeof(TActor), Name, command), isOneWayCall: true);
         return Task.CompletedTask;
     }
 

@@ -111,10 +111,16 @@ public static class ActorReferences
     /// <exception cref="ActorDefinitionException">The function does not call one read-only method.</exception>
     public static Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
         this TActor actor, Func<TActor, Task<TAnswer>> query, CancellationToken cancellationToken = default)
-        where TActor : IActor => ProxyOf(actor).ReadAsync(
-            ProxyOf(actor).MessageOf<TActor>(one => query(one)) as IQuery<TAnswer>
+        where TActor : IActor
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var proxy = ProxyOf(actor);
+        proxy.RequireOneCall(query);
+        return proxy.ReadAsync(
+            proxy.MessageOf<TActor>(one => query(one)) as IQuery<TAnswer>
                 ?? throw new ActorDefinitionException("ReadAsync needs a method that is marked [ReadOnly]."),
             cancellationToken);
+    }
 
     internal static ActorProxy ProxyOf(IActor actor) => actor as ActorProxy ?? throw new ArgumentException(
         $"{actor?.GetType().Name ?? "Null"} is not a reference to an actor: pass the result of Get.", nameof(actor));

@@ -36,3 +36,20 @@ public sealed class ActorAssemblyAttribute(string name) : Attribute
     /// <summary>The name of the assembly.</summary>
     public string Name => name;
 }
+
+/// <summary>For generated code: names a handler that would lose data, so that its commands fail.</summary>
+/// <param name="actor">The class.</param>
+/// <param name="handler">The name of the method; for a record, as in <c>Handle(Deposit)</c>.</param>
+/// <param name="message">What is wrong and what to do, as a sentence.</param>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true), EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ActorMistakeAttribute(Type actor, string handler, string message) : Attribute
+{
+    /// <summary>The class.</summary>
+    public Type Actor => actor;
+
+    /// <summary>The name of the method.</summary>
+    public string Handler => handler;
+
+    /// <summary>What is wrong and what to do.</summary>
+    public string Message => message;
+}

@@ -61,9 +61,11 @@ internal sealed class ReferenceConverter : JsonConverterFactory
             var actor = at < 0 ? null : ActorInterface.Find(text[..at], typeof(TActor));
             try
             {
-                var reference = actor?.Refer(text[(at + 1)..]) ?? throw new JsonException(
-                    $"'{text}' is not a reference to an {typeof(TActor).Name}. If its interface was renamed, give that the old "
-                    + "name with [StoredName].");
+                var reference = actor?.Refer(text[(at + 1)..]) ?? throw (at < 0
+                    ? new JsonException($"The text is not a reference to an {typeof(TActor).Name}.")
+                    : new ActorDefinitionException(
+                        $"A reference to an {text[..at]} can't be read as an {typeof(TActor).Name}. If the interface was "
+                        + $"renamed, give it [StoredName(\"{text[..at]}\")]."));
                 return (TActor)(object)(_reader is null ? reference : reference.With(new CallOptions { Client = _reader }));
             }
             catch (ArgumentException e)

@@ -24,6 +24,11 @@ public sealed class ActorGeneratorTests
     private const string Cart =
         "interface ICart : IActor { [ReadOnly] Task<int> Sum(); Task Add(); } class Cart : ReplicatedActor<List<int>>, ICart";
 
+    private const string Sum = "public async Task<int> Sum() => 0;";
+
+    private const string Tally = "struct Tally { public int N; public void Add() => N++; public void Twice() { Add(); Add(); } "
+        + "public Tally Next() { N++; return this; } public int Half() { var N = this.N; N /= 2; return N; } }";
+
     private static readonly ImmutableArray<MetadataReference> References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
@@ -70,6 +75,23 @@ public sealed class ActorGeneratorTests
         $"{Cart} {{ public async Task<int> Sum() => 0; "
         + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
         "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Run(() => State.Add(1)); }} }}", "RAFT020: This task")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Sum(); }} }}", "RAFT020: This task is not awaited")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public Task Add() {{ Context.Get<ICart>(\"c\").Add(); return Task.CompletedTask; }} }}",
+        "RAFT020: This task")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ }} async void Go() {{ }} }}", "RAFT020: Cart.Go is async void")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() => State.ForEach(async one => State.Add(await Sum())); }}",
+        "RAFT020: This async lambda")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() => "
+        + "Context.Tell(Context.Get<ICart>(\"c\"), async other => { await other.Add(); await other.Add(); }); }",
+        "RAFT021: Tell takes a lambda that makes one call")]
+    [InlineData(
+        $"{Tally} class C : ReplicatedActor<Tally> {{ void Go() => State.Add(); }}", "RAFT022: State.Add() changes a copy")]
+    [InlineData(
+        $"{Tally} class C : ReplicatedActor<List<Tally>> {{ void Go() => State[0].Twice(); }}", "RAFT022: State[0].Twice()")]
     [InlineData(
         $"{Cart} {{ [NotStored] private readonly List<int> _cache = []; public async Task<int> Sum() => _cache.Count; "
         + "public async Task Add() => Note(); private void Note() => _cache.Add(1); }",
@@ -104,6 +126,11 @@ public sealed class ActorGeneratorTests
     [InlineData(
         $"record A : ICommand; {Cart} {{ public void Handle(A a) {{ }} public async Task<int> Sum() => 0; "
         + $"public Task Add() => Context.Actors.Get<Cart>(\"c\").TellAsync(new A()); }}")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Delay(State.Count); }} }}")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() => Context.Tell(Context.Get<ICart>(\"c\"), async c => await c.Add()); }}")]
+    [InlineData($"{Tally} class C : ReplicatedActor<Tally> {{ void Go() => State = State.Next(); int Read() => State.Half(); }}")]
+    [InlineData($"{Tally} class C : ReplicatedActor<Tally[]> {{ void Go() => State[0].Add(); }}")]
     [InlineData("class C : ReplicatedActor<int> { int Context => 1; public int Go() => Context; }")]
     public async Task Ordinary_code_compiles_without_a_warning(string source) =>
         Assert.Empty(await ProblemsAsync(Generate(source)));
@@ -131,6 +158,18 @@ public sealed class ActorGeneratorTests
         tree => tree.ToString().Contains("ActorClass(typeof(global::C))", StringComparison.Ordinal));
 
     [Fact]
+    public void A_handler_that_changes_a_copy_of_its_state_in_a_helper_is_marked_for_refusal() => Assert.Contains(
+        Generate($"{Tally} interface I : IActor {{ Task Go(); }} "
+            + "class C : ReplicatedActor<Tally>, I { public async Task Go() => Help(); void Help() => State.Add(); }")
+            .SyntaxTrees,
+        tree => tree.ToString().Contains("ActorMistake(typeof(global::C), \"Go\", \"State.Add()", StringComparison.Ordinal));
+
+    [Fact]
+    public void A_former_parameter_is_a_former_member_of_the_stored_call() => Assert.Contains(
+        Generate("interface I : IActor { [FormerMember(\"Note\")] Task Go(); }").SyntaxTrees,
+        tree => tree.ToString().Contains("ReplicatedActors.FormerMember(\"Note\")", StringComparison.Ordinal));
+
+    [Fact]
     public void An_application_names_the_assemblies_with_actors_that_it_never_mentions()
     {
         using var library = new MemoryStream();
@@ -140,6 +179,17 @@ public sealed class ActorGeneratorTests
 
         Assert.Contains(application.SyntaxTrees, tree =>
             tree.ToString().Contains("ActorAssembly(\"Shop.Actors\")", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_application_does_not_host_the_actors_of_the_simulation()
+    {
+        using var library = new MemoryStream();
+        const string Source = "[assembly: System.Reflection.AssemblyMetadata(\"Raft.KeepsActors\", \"true\")] "
+            + "class C : ReplicatedActor<int> { }";
+        Assert.True(Generate(Source, "Workloads").Emit(library).Success);
+
+        Assert.Single(Generate("", "Shop", MetadataReference.CreateFromImage(library.ToArray())).SyntaxTrees);
     }
 
     private static Compilation Generate(string source, string name = "shop", params MetadataReference[] more)

@@ -22,15 +22,12 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("", "int Count { get; set; }", "RAFT007: Cart.Count")]
     [InlineData("", "readonly List<int> _all = []; void Do() => _all.Add(1);", "RAFT007: Cart._all")]
     [InlineData("", "readonly Dictionary<int, int> _all = []; void Do() => _all[1]++;", "RAFT007: Cart._all")]
-    [InlineData("readonly List<int> _all = []; void Do() => _all.Add(1);", "", "RAFT008: JSON does not keep CartState._all")]
-    [InlineData("public int Count { get; private set; }", "", "RAFT008: JSON does not keep CartState.Count")]
+    [InlineData("Func<int> _rule;", "", "RAFT008: JSON does not keep CartState._rule; use a type that holds data, or mark")]
     [InlineData(
-        "public int Count;",
         "",
-        "RAFT008: JSON does not keep CartState.Count; make it a public property with a setter, use [JsonInclude] or "
-        + "IncludeFields")]
-    [InlineData(
-        "", "public class Sum { public int N; } public Task<Sum> Handle(Card c) => null;", "RAFT008: JSON does not keep Sum.N")]
+        "public class Sum { public Random N; } public Task<Sum> Handle(Card c) => null;",
+        "RAFT008: JSON does not keep Sum.N")]
+    [InlineData("", "public record Any(object Value); public Any Handle(Card card) => null;", "RAFT009: Any.Value")]
     [InlineData("public Dictionary<string, object> Tags { get; set; }", "", "RAFT009: CartState.Tags")]
     [InlineData(
         "public List<Payment> Paid { get; } = [];",
@@ -51,8 +48,8 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("public Shape Shape { get; set; }", "void Do() => State.Shape = new Circle(1);")]
     [InlineData("public HashSet<string> All { get; set; }", "void Do() => State.All = new(StringComparer.OrdinalIgnoreCase);")]
     [InlineData($"public SortedSet<int> Top {{ get; set; }} = new({Reversed});", $"void Do() => State.Top = new({Reversed});")]
-    [InlineData("", "public record Any(object Value); public Any Handle(Card card) => null;")]
-    [InlineData("public int Count;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
+    [InlineData("readonly List<int> _all = []; void Do() => _all.Add(1); public int A { get; private set; } public int B;", "")]
+    [InlineData("public object Any;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
     public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
 
     [Fact]

@@ -29,17 +29,15 @@ public sealed partial class DefinitionTests
     public void What_JSON_would_not_read_as_it_was_written_is_rejected()
     {
         const string Nothing = "";
-        Loses<PrivateSetter>("JSON does not keep PrivateSetter.Balance: make it a property with a public setter");
-        Loses<Hidden>("JSON does not keep Hidden._balance");
-        Loses<(int, PrivateSetter)>("JSON does not keep PrivateSetter.Balance");
-        Loses<System.Numerics.Vector2>(
-            "JSON does not keep Vector2.X: make it a property with a public setter, or a parameter of the constructor; or use "
-            + "[JsonInclude] or the option IncludeFields");
-        Loses<List<PrivateSetter>>("JSON does not keep PrivateSetter.Balance");
-        Loses<Renamed>("Renamed can be written as JSON, but not read: Each parameter in the deserialization constructor");
+        Loses<WithFunction>("JSON does not keep WithFunction._rule: use another type than Func`1");
+        Loses<(int, List<WithFunction>)?>("JSON does not keep WithFunction._rule");
+        Loses<PrivateSetter>(Nothing);
+        Loses<Hidden>(Nothing);
+        Loses<System.Numerics.Vector2>(Nothing);
+        Loses<Renamed>(Nothing);
         Loses<GetterOnly>(Nothing);
         Loses<(int, int)?>(Nothing);
-        Loses<(int, PrivateSetter)?>("JSON does not keep PrivateSetter.Balance");
+        Loses<(int, PrivateSetter)?>(Nothing);
         Loses<Keeps>(Nothing);
         Loses<Populated>(Nothing);
     }
@@ -109,6 +107,13 @@ public sealed partial class DefinitionTests
         public int Balance { get; private set; }
 
         public void Deposit(int amount) => Balance += amount;
+    }
+
+    public sealed class WithFunction
+    {
+        private Func<int> _rule = () => 1;
+
+        public int Replace(Func<int> rule) => (_rule = _rule + rule)();
     }
 
     public sealed class Hidden

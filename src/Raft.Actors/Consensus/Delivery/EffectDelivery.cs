@@ -75,7 +75,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    private bool IsHeld => _holders.Count > 0;
+    private bool IsHeld => _holders.Count > 0 && _calls?.NeedsEffects != true;
 
     private int Room => _settings.MaxEffectsInProgress - _inProgress.Count;
 
@@ -305,6 +305,12 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         }
 
         Sender.Tell(answer);
+        if (_calls?.NeedsEffects == true)
+        {
+            RemoveDelivered();
+            Ask();
+        }
+
         if (hold.Milliseconds > 0) return;
         Timers.Cancel(ended);
         EndHold(hold.Holder);
@@ -313,7 +319,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void EndHold(string holder)
     {
         if (!_holders.Remove(holder)) return;
-        if (!IsHeld) _calls?.Open();
+        if (_holders.Count == 0) _calls?.Open();
         RemoveDelivered();
         Ask();
     }

@@ -9,6 +9,11 @@ internal interface IHeldCalls
     /// <summary>Whether an earlier leader may have made calls for a command that its client sends again.</summary>
     bool MayHavePredecessor { get; }
 
+    /// <summary>
+    /// Whether a command that must end before the freeze waits for effects. No snapshot has been taken then, so they may go on.
+    /// </summary>
+    bool NeedsEffects => false;
+
     /// <summary>A hold begins or goes on: no further command begins to call, and those that have begun may end.</summary>
     /// <param name="freezes">Whether the snapshots follow. If all is finished, no call or answer gets through any more.</param>
     /// <returns>What is unfinished, or has come since the freeze, as a clause; null for nothing.</returns>

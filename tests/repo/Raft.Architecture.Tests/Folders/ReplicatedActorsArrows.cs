@@ -13,7 +13,7 @@ internal static class ReplicatedActorsArrows
         ("Typed", [Arrows.Root]),
         ("Requests", [Arrows.Root, "Protocol"]),
         ("States", [Arrows.Root, "Typed"]),
-        ("Shapes", [Arrows.Root, "Protocol", "States"]),
+        ("Shapes", [Arrows.Root, "Protocol", "Typed", "States"]),
         ("Events", [Arrows.Root, "Protocol", "Shapes"]),
         ("Kinds", [Arrows.Root, "Protocol", "Typed", "States", "Shapes", "Events"]),
         ("Machine", [Arrows.Root, "Protocol", "States", "Shapes", "Events", "Kinds"]),

@@ -171,8 +171,12 @@ public sealed class ServiceTests : IDisposable
     }
 
     [Fact]
+    public void The_result_of_a_committed_command_stops_no_node_by_losing_its_type() => Assert.Equal(
+        "7"u8, ((IStateMachine)new Echo()).Apply(new CommandContext(new(1), new(1), TimeSpan.Zero), "7"u8.ToArray()).Span);
+
+    [Fact]
     public void A_state_machine_refuses_a_state_that_its_snapshots_would_lose() => Assert.StartsWith(
-        "JSON does not keep Hidden.Count",
+        "JSON does not keep Hidden._count",
         Assert.Throws<ActorDefinitionException>(() => new Lossy()).Message,
         StringComparison.Ordinal);
 
@@ -208,15 +212,24 @@ public sealed class ServiceTests : IDisposable
 
     public sealed class Hidden
     {
-        public int Count { get; private set; }
+        private Func<int> _count = () => 0;
 
-        public int Increase() => ++Count;
+        public int Count() => _count();
+
+        public int Increase() => (_count = () => 1)();
     }
 
     public sealed class Lossy : RaftStateMachine<Hidden, int, int, int, int>
     {
         protected override int Apply(CommandContext context, int command) => State.Increase();
 
-        protected override int Query(int query) => State.Count;
+        protected override int Query(int query) => State.Count();
+    }
+
+    public sealed class Echo : RaftStateMachine<int, int, object, int, int>
+    {
+        protected override object Apply(CommandContext context, int command) => command;
+
+        protected override int Query(int query) => State;
     }
 }

@@ -79,7 +79,8 @@ public sealed class FilterTests
         var traces = new ConcurrentDictionary<string, (ActivityTraceId?, string?)>();
         Task Record(ActorMessage message, Func<Task> proceed)
         {
-            traces[message.Name] = (Activity.Current?.TraceId, Activity.Current?.OperationName);
+            if (message.Method?.DeclaringType != typeof(IActorClient))
+                traces[message.Name] = (Activity.Current?.TraceId, Activity.Current?.OperationName);
             return proceed();
         }
 

@@ -113,12 +113,12 @@ public sealed class HandlerTests : WorkerTests
     }
 
     [Fact]
-    public void An_object_and_its_services_survive_a_refusal_but_not_a_failure()
+    public void The_scoped_services_of_a_command_that_has_thrown_serve_no_other()
     {
         Now(Get("ann").AskAsync(new Add(1)));
         Thrown<ActorRefusedException>(Get("ann").AskAsync(new Add(-5)));
+        Assert.Equal(Disposed, Scripts.Seen.TakeLast(2));
         Assert.Equal(2, Now(Get("ann").AskAsync(new Add(1))));
-        Assert.DoesNotContain("tool disposed", Scripts.Seen);
 
         Thrown<ActorFailedException>(WorkAsync("ann", (_, _) => throw new InvalidOperationException("Oh no.")));
 

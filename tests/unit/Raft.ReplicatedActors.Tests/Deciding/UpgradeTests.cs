@@ -49,11 +49,11 @@ public sealed class UpgradeTests : IDisposable
         Tell("ann", new Put(1));
         Assert.Empty(_old.Warnings);
         Tell("ann", new Hide());
-        Assert.StartsWith("would fail: JSON does not keep JarState.Any", Assert.Single(_old.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith("would fail: JSON does not keep State.Any", Assert.Single(_old.Warnings), StringComparison.Ordinal);
 
         Upgrade();
 
-        Assert.Contains("JarState.Any", FailureOf("ann", new Hide()), StringComparison.Ordinal);
+        Assert.Contains("State.Any", FailureOf("ann", new Hide()), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class ComparisonTests
         AssertSafe<ScoreAndName, Score>();
         AssertSafe<Score, KeptName>();
         AssertSafe<Score, GivenUp>();
-        AssertSafe<Score, Box<string>>();
+        AssertSafe<Score, Acknowledged>();
         AssertSafe<Box<int>, Box<long>>();
         AssertSafe<Box<int>, Box<int?>>();
         AssertSafe<Box<long>, Box<decimal>>();
@@ -76,20 +76,33 @@ public sealed class ComparisonTests
     }
 
     [Fact]
+    public void Any_removal_beside_an_addition_is_held_with_the_line_that_acknowledges_it()
+    {
+        Assert.Contains("put [FormerMember(\"Points\")] on Box<String>", Find<Score, Box<string>>(new(1)));
+        Assert.Contains("Points is gone and Value is new", Find<Score, Box<Plan>>(new(1)));
+    }
+
+    [Fact]
+    public void The_elements_of_a_tuple_must_keep_their_places() =>
+        Assert.Contains("Yes", Find<Votes, SwappedVotes>(new((3, 1))));
+
+    [Fact]
     public void A_build_that_had_neither_member_shows_that_they_are_unrelated()
     {
         var (stored, current) = (ShapeOf<Score>(Plain), ShapeOf<Credits>(Plain));
 
-        Assert.Empty(new Comparison(stored, current, [(ShapeOf<Box<string>>(Plain), IsLater: true)]).Reasons);
-        Assert.NotEmpty(new Comparison(stored, current, [(ShapeOf<Box<string>>(Plain), IsLater: false)]).Reasons);
-        Assert.NotEmpty(new Comparison(stored, current, [(ShapeOf<Both>(Plain), IsLater: true)]).Reasons);
+        Assert.Empty(new Comparison(stored, current, [new(ShapeOf<Nothing>(Plain), IsLater: true)]).Reasons);
+        Assert.Empty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: true, IsStrict: false)]).Reasons);
+        Assert.NotEmpty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: true)]).Reasons);
+        Assert.NotEmpty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: false)]).Reasons);
+        Assert.NotEmpty(new Comparison(stored, current, [new(ShapeOf<Both>(Plain), IsLater: true)]).Reasons);
     }
 
     [Fact]
     public void A_member_that_an_older_build_wrote_back_is_compared_with_the_shape_that_introduced_it()
     {
         var comparison = new Comparison(
-            ShapeOf<Score>(Plain), ShapeOf<Tiered<Inserted>>(Plain), [(ShapeOf<Tiered<Plan>>(Plain), IsLater: true)]);
+            ShapeOf<Score>(Plain), ShapeOf<Tiered<Inserted>>(Plain), [new(ShapeOf<Tiered<Plan>>(Plain), IsLater: true)]);
 
         Assert.Contains("Banned as 2", comparison.FindIn("""{"Points":1,"Tier":2}"""u8.ToArray()));
         Assert.Null(comparison.FindIn("""{"Points":1}"""u8.ToArray()));
@@ -193,6 +206,15 @@ public sealed class ComparisonTests
         [JsonIgnore]
         public int Points { get; set; }
     }
+
+    public sealed record Nothing;
+
+    [FormerMember("Points")]
+    public sealed record Acknowledged(string Name);
+
+    public sealed record Votes((int Yes, int No) Count);
+
+    public sealed record SwappedVotes((int No, int Yes) Count);
 
     public sealed record Demanding(int Points)
     {

@@ -84,7 +84,10 @@ public sealed class DeployTests : IDisposable
 
         _group.Deploy<Fixtures.Room>();
 
-        Assert.Contains("[StoredName(\"Customer\")]", Assert.Single(_group.Bank.Warnings));
+        Assert.Collection(
+            _group.Bank.Warnings,
+            lacking => Assert.Contains("[StoredName(\"Customer\")]", lacking),
+            added => Assert.EndsWith("give it [StoredName(\"Customer\")]; if not, [StoredName(\"Room\")].", added));
     }
 
     [Fact]

@@ -74,7 +74,7 @@ public sealed partial class ChangedStateTests
     }
 
     [Fact]
-    public void A_member_that_the_start_lets_pass_is_refused_when_it_holds_data()
+    public void Hidden_members_and_private_ones_are_kept()
     {
         var (hiding, closed, wrapper) = (new Hiding { Id = "a" }, new Closed(), new Wrapper());
         Json.Copy(Both(hiding, Both(closed, wrapper)));
@@ -82,9 +82,9 @@ public sealed partial class ChangedStateTests
         closed.Close();
         wrapper.Add();
 
-        Json.Refuses(hiding, "JSON does not keep State.Id of Hidden");
-        Json.Refuses(closed, "JSON does not keep State.Reason of Closed");
-        Json.Refuses(wrapper, "JSON does not keep State._inner of Wrapper");
+        Assert.Equal((7, "a"), (((Hidden)Json.Copy(hiding)).Id, Json.Copy(hiding).Id));
+        Assert.Equal("sold", Json.Copy(closed).Reason);
+        Assert.Equal(2, Json.Copy(wrapper).Add());
         Assert.Equal("b", Json.Copy(new Overriding("a") with { Name = "b" }).Name);
     }
 
@@ -107,8 +107,8 @@ public sealed partial class ChangedStateTests
     }
 
     [Fact]
-    public void An_option_may_not_drop_what_a_constructor_needs() =>
-        Storage.With(options => options.IgnoreReadOnlyProperties = true).Refuses(new SharingTests.Currency("EUR"), "State.Code");
+    public void An_option_drops_nothing_that_a_constructor_needs() => Assert.Equal(
+        "EUR", Storage.With(options => options.IgnoreReadOnlyProperties = true).Copy(new SharingTests.Currency("EUR")).Code);
 
     [Fact]
     public void Types_of_dotnet_that_are_no_data_are_refused_with_the_member()
@@ -131,10 +131,10 @@ public sealed partial class ChangedStateTests
     [Fact]
     public void A_collection_that_could_not_be_read_is_not_stored()
     {
-        Json.Refuses(One(new BitArray(1)), "in place of BitArray");
-        Json.Refuses(One(new ArraySegment<int>([1])), "in place of ArraySegment");
-        Json.Refuses(One(new Dictionary<object, int> { ["a"] = 1 }), "keys");
-        Json.Refuses(One(new Dictionary<Trimmed, int> { [new("a")] = 1 }), "State.Value can't be written");
+        Json.Refuses(One(new BitArray(1)), "BitArray", "Use another type");
+        Json.Refuses(One(new ArraySegment<int>([1])), "ArraySegment", "Use another type");
+        Json.Refuses(One(new Dictionary<object, int> { ["a"] = 1 }), "dictionary key");
+        Assert.Equal(1, Json.Copy(One(new Dictionary<Trimmed, int> { [new("a")] = 1 })).Value[new("a")]);
         Json.Refuses(One<List<int>>(new Titled { Title = "a" }), "Value. It holds a Titled");
     }
 
@@ -316,9 +316,9 @@ public sealed partial class ChangedStateTests
         private readonly Lock _lock = new();
         private readonly Hidden _inner = new();
 
-        public void Add()
+        public int Add()
         {
-            lock (_lock) _inner.Id++;
+            lock (_lock) return ++_inner.Id;
         }
     }
 

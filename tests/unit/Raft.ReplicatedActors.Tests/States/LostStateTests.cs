@@ -19,8 +19,8 @@ public sealed class LostStateTests
     public void A_derived_record_needs_its_attribute()
     {
         Keeps(new Payment());
-        Loses<Payment>(new Card("4"), "Holder`1.Value. It holds a Card", "[JsonDerivedType(typeof(Card), \"Card\")] on Payment");
-        Loses<List<Payment>>([new Payment(), new Card("4")], "Holder`1.Value. It holds a Card");
+        Loses<Payment>(new Card("4"), "State.Value. It holds a Card", "[JsonDerivedType(typeof(Card), \"Card\")] on Payment");
+        Loses<List<Payment>>([new Payment(), new Card("4")], "State.Value[1]. It holds a Card");
         Keeps<Shape>(new Circle(1));
         Loses<Shape>(new Square(1), "[JsonDerivedType(typeof(Square), \"Square\")] on Shape");
         Loses<Shape>(new Dot(), "Dot", "$.Value", "[JsonDerivedType]");
@@ -31,42 +31,42 @@ public sealed class LostStateTests
     {
         Keeps<object?>(null);
         Keeps<object>(JsonSerializer.SerializeToElement(7));
-        Loses<object>("text", "Holder`1.Value. It holds a String as an object", "JsonElement");
+        Loses<object>("text", "State.Value. It holds a String as an object", "JsonElement");
         Loses(new Dictionary<string, object> { ["a"] = 1 }, "It holds a Int32 as an object");
     }
 
     [Fact]
-    public void A_private_field_may_hold_only_what_a_constructor_restores()
+    public void A_private_field_is_written_only_if_no_constructor_restores_it()
     {
         var basket = new Basket(3);
         Keeps(basket);
         basket.Add("apple");
-        Loses(basket, "Holder`1.Value. Basket._items is not written", "public property");
-        Loses(new BigInteger(7), "A BigInteger needs a [JsonConverter].");
+        Assert.Equal(["apple"], Storage.Default.Copy(basket).Items);
+        Loses(new BigInteger(7), "another type than BigInteger, or add a [JsonConverter].");
     }
 
     [Fact]
     public void A_comparer_of_the_program_needs_a_class_that_sets_it()
     {
         Keeps(new Descending { 1, 2 });
-        Loses(new SortedSet<int>([1, 2], new Descending().Comparer), "Holder`1.Value. It would lose its comparer");
+        Loses(new SortedSet<int>([1, 2], new Descending().Comparer), "State.Value. It would lose its comparer");
     }
 
     [Fact]
     public void A_collection_must_be_readable_and_have_only_elements()
     {
-        Loses(new ConcurrentBag<int> { 1 }, "can be written as JSON, but not read", "in place of ConcurrentBag");
-        Loses(new Named { Name = "ann" }, "Named.Name is not written");
+        Loses(new ConcurrentBag<int> { 1 }, "can be written as JSON, but not read", "ConcurrentBag");
+        Loses(new Named { Name = "ann" }, "State.Value.Name of Named");
     }
 
     [Fact]
     public void A_computed_property_loses_nothing() => Keeps(new Computed(3));
 
     [Fact]
-    public void A_result_may_be_an_object_or_show_only_its_base_type_but_not_hold_a_derived_one()
+    public void A_result_or_a_message_is_held_to_the_same_rule()
     {
-        Assert.Equal("7"u8, Codec.Write<object>(7).Span);
-        Assert.Equal("{}"u8, Codec.Write<Payment>(new Card("4")).Span);
+        Assert.Throws<ActorDefinitionException>(() => Codec.Write<object>(7));
+        Assert.Throws<ActorDefinitionException>(() => Codec.Write<Payment>(new Card("4")));
         Assert.Throws<ActorDefinitionException>(() => Codec.Write(new Holder<Payment>(new Card("4"))));
     }
 

@@ -108,13 +108,21 @@ public sealed partial class OrdinaryTypesTests
     }
 
     [Fact]
+    public void A_protobuf_message_is_kept_with_its_repeated_fields()
+    {
+        var list = new Google.Protobuf.WellKnownTypes.FieldMask { Paths = { "a", "b" } };
+
+        Assert.Equal(list, Storage.Default.Copy(Hold.One(list)).Value);
+    }
+
+    [Fact]
     public void The_former_codec_reads_a_message_with_a_comparer_and_wrote_the_same_bytes_for_one_without()
     {
         var marked = Codec.Write(new Dictionary<string, int>(AnyCase) { ["a"] = 1 });
         Assert.Equal("{\t\t\t\t\t\"a\":1}", Encoding.UTF8.GetString(marked.Span));
         Assert.Equal(1, Read<Dictionary<string, int>>(Plain, marked)["a"]);
 
-        var usual = new { Text = "é<", Set = new HashSet<string>(Names, StringComparer.Ordinal), Any = (object)new Line("x") };
+        var usual = new { Text = "é<", Set = new HashSet<string>(Names, StringComparer.Ordinal), Any = new Line("x") };
         Assert.Equal(Plain.Write(usual).ToArray(), Codec.Write(usual).ToArray());
     }
 

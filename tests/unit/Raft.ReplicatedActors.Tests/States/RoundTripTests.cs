@@ -1,13 +1,10 @@
-using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
-using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Raft.ReplicatedActors.States;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.States;
@@ -17,7 +14,7 @@ public sealed class RoundTripTests
 {
     private const int Seeds = 25;
 
-    private static readonly Type[] Scalars =
+    internal static readonly Type[] Scalars =
     [
         typeof(bool), typeof(long), typeof(ulong), typeof(double), typeof(float), typeof(Half), typeof(decimal), typeof(Int128),
         typeof(UInt128), typeof(char), typeof(string), typeof(DateTime), typeof(DateTimeOffset), typeof(TimeSpan),
@@ -80,7 +77,7 @@ public sealed class RoundTripTests
             {
                 var copy = typeof(Storage).GetMethod(nameof(Storage.Copy))!.MakeGenericMethod(root)
                     .Invoke(storage, BindingFlags.DoNotWrapExceptions, binder: null, [state], culture: null);
-                var (before, after) = (Describe(state), Describe(copy));
+                var (before, after) = (Description.Of(state), Description.Of(copy));
                 failure = before == after ? null : $"{before} became {after}";
             }
             catch (ActorDefinitionException e)
@@ -91,38 +88,6 @@ public sealed class RoundTripTests
             if (failure is not null) yield return $"{type}, seed {seed}: {failure}";
         }
     }
-
-    /// <summary>All that a program can see of a value, including how many paths lead to each of its items.</summary>
-    private static string Describe(object? root)
-    {
-        var paths = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
-        return $"{Text(root)} {string.Join(',', paths.Values.Order())}";
-
-        string Text(object? value)
-        {
-            if (value is Item) paths[value] = paths.GetValueOrDefault(value) + 1;
-            return value switch
-            {
-                null => "null",
-                string or char => $"'{string.Join(' ', value.ToString()!.Select(unit => (int)unit))}'",
-                DateTime or DateTimeOffset or TimeOnly => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
-                Uri uri => uri.OriginalString,
-                JsonElement or JsonNode => JsonSerializer.Serialize(value),
-                IFormattable scalar => scalar.ToString(format: null, CultureInfo.InvariantCulture),
-                bool or Version => value.ToString()!,
-                Memory<byte> memory => Text(memory.ToArray()),
-                ReadOnlyMemory<int> memory => Text(memory.ToArray()),
-                IEnumerable all => $"[{string.Join(", ", InOrder(all, all.Cast<object?>().Select(Text)))}]",
-                _ => value.GetType().Name + Text(Fields.Of(value.GetType()).Select(field => field.GetValue(value))),
-            };
-        }
-    }
-
-    /// <summary>These collections enumerate by hash, which differs between processes anyway.</summary>
-    private static IEnumerable<string> InOrder(IEnumerable collection, IEnumerable<string> items) =>
-        collection.GetType().Name is "ImmutableHashSet`1" or "ImmutableDictionary`2" or "ConcurrentDictionary`2"
-            ? items.Order(StringComparer.Ordinal)
-            : items;
 
     internal sealed record Plain<T>(T First, T Second);
 

@@ -104,7 +104,7 @@ public sealed class SharingTests
         var copy = Preserving.Copy(root);
 
         Assert.Same(copy, copy.Children[0].Parent);
-        Assert.False(Cutting.Codec.Write(root).IsEmpty);
+        Assert.Throws<ActorDefinitionException>(() => Cutting.Codec.Write(root));
         Assert.Single(Cutting.Copy(new Node { Children = [new Node()] }).Children);
     }
 

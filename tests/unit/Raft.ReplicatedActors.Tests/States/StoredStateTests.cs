@@ -27,7 +27,7 @@ public sealed class StoredStateTests
         var inState = await Assert.ThrowsAsync<ActorFailedException>(() => editor.TellAsync(new Lose(InField: false)));
 
         Assert.StartsWith("Editor changed its field _seen", inField.Message, StringComparison.Ordinal);
-        Assert.StartsWith("JSON does not keep EditorState.Note.", inState.Message, StringComparison.Ordinal);
+        Assert.StartsWith("JSON does not keep State.Note.", inState.Message, StringComparison.Ordinal);
         Assert.Equal([1], await editor.AskAsync(new Push(1)));
     }
 

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Raft.Actors.StateMachines;
+
+namespace Raft.ReplicatedActors.Kinds;
+
+/// <summary>
+/// A handler that only this process can name, and whose message has no content: a timer's method, the activation of an actor that
+/// was only queried, or the filters' look at a watch or a listing.
+/// </summary>
+internal sealed class OwnHandler : MessageHandler
+{
+    private static readonly ConcurrentDictionary<(Type Actor, MethodInfo Method), OwnHandler> Known = new();
+
+    private readonly Func<ReplicatedActor, Tick, ActorContext?, ValueTask<NoResult>>? _run;
+
+    private OwnHandler(HandlerMethod method, bool isCommand)
+        : base(method.Declared!.Name, since: 0, method) =>
+        _run = isCommand ? method.Compile<ReplicatedActor, Tick, NoResult>() : null;
+
+    public static OwnHandler Watching { get; } = Reading(nameof(IActorClient.WatchAsync));
+
+    public static OwnHandler Listing { get; } = Reading(nameof(IActorClient.ListAsync));
+
+    public override StoredName StoredName => StoredName.Of(Message);
+
+    /// <summary>Any other one runs only the filters, without an object of the actor.</summary>
+    public override bool IsCommand => _run is not null;
+
+    public override Type Message => IsCommand ? typeof(Tick) : typeof(Read);
+
+    public override IEnumerable<Type> Types => [];
+
+    /// <summary>Returns the handler that calls a method of an actor; null for one that only activates it.</summary>
+    public static OwnHandler Calling(ActorKind kind, MethodInfo? method) => Known.GetOrAdd(
+        (kind.Actor, method ?? typeof(ReplicatedActor).GetMethod(nameof(ReplicatedActor.Activate), States.Fields.Own)!),
+        static (key, hooks) => new(new(key.Method, key.Method) { FollowsWait = hooks.MayWaitInActivation }, isCommand: true),
+        kind.Factory.Hooks);
+
+    public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => default;
+
+    public override object Decode(IRaftCodec codec, ReadOnlyMemory<byte> message) => IsCommand ? new Tick() : new Read();
+
+    public override ReadOnlyMemory<byte> Handle(
+        IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context) =>
+        HandleAsync(codec, actor, message, context).AsTask().GetAwaiter().GetResult();
+
+    public override async ValueTask<ReadOnlyMemory<byte>> HandleAsync(
+        IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context)
+    {
+        await _run!(actor, new Tick(), context).ConfigureAwait(true);
+        return default;
+    }
+
+    /// <summary>Returns a message of this handler as filters see it.</summary>
+    public ActorMessage Describe(Type actor, string name) => new(actor, name, new Read()) { Method = Declared };
+
+    private static OwnHandler Reading(string name) => typeof(IActorClient).GetMethod(name) is { } method
+        ? new OwnHandler(new HandlerMethod(method, method) { FollowsWait = true }, isCommand: false)
+        : throw new MissingMethodException(name);
+
+    private sealed record Tick : ICommand;
+
+    private sealed record Read : IQuery<bool>;
+}

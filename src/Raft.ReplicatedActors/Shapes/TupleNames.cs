@@ -1,0 +1,33 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>
+/// JSON stores the elements of a tuple by their positions, so one that has another name now gets another one's value.
+/// </summary>
+internal static class TupleNames
+{
+    /// <summary>Returns the names of all tuples in the type of a member, or in the base of a class; null for none.</summary>
+    public static string?[]? In(MemberInfo? member) =>
+        member?.GetCustomAttribute<TupleElementNamesAttribute>(inherit: false)?.TransformNames.ToArray();
+
+    /// <summary>Returns a clause for the first element that has changed its name; null if none has.</summary>
+    /// <param name="label">The member that has the tuples.</param>
+    /// <param name="stored">The names that wrote.</param>
+    /// <param name="current">The names that read.</param>
+    /// <param name="owner">The type that has the member, as it wrote and as it reads; null for the root.</param>
+    public static string? Between(string label, string?[]? stored, string?[]? current, (TypeInShape Was, TypeInShape Now)? owner)
+    {
+        foreach (var (was, now) in (stored ?? []).Zip(current ?? []))
+        {
+            if (was is null || now is null || was == now) continue;
+            var why = $"{label} has stored {was} where it now has {now}";
+            if (owner is not var (before, after) || current!.Contains(was) || stored!.Contains(now)) return why;
+            if (!after.HasGivenUp(was) && !before.HasGivenUp(now))
+                return $"{why} (if only the name has changed, put [FormerMember(\"{was}\")] on {after.Name})";
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,43 @@
+using System.Collections;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.ReplicatedActors.States;
+
+/// <summary>
+/// Makes contracts notice the values that the proof of their type does not cover: one of a derived class, and a collection with a
+/// comparer that can't be stored. Such a value is read back and compared.
+/// </summary>
+internal static class Doubts
+{
+    public static void AddTo(JsonTypeInfo json, CollectionShape? shape)
+    {
+        if (json.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(json.Type) is not null) return;
+        if (OfDerivedType(json) + OfComparer(json, shape) is { } notice) json.OnSerializing += notice;
+    }
+
+    /// <summary>An interface of collections promises only the elements.</summary>
+    private static Action<object>? OfDerivedType(JsonTypeInfo json)
+    {
+        var declared = json.Type;
+        if (declared.IsSealed || (declared.IsAbstract && json.Kind != JsonTypeInfoKind.Object)) return null;
+        return value =>
+        {
+            if (value.GetType() != declared) JsonOutput.Doubt();
+        };
+    }
+
+    private static Action<object>? OfComparer(JsonTypeInfo json, CollectionShape? shape)
+    {
+        var type = json.Type;
+        var isList = type.IsAssignableTo(typeof(IList)) && !type.IsAssignableTo(typeof(IDictionary));
+        if (json.Kind == JsonTypeInfoKind.Object || (shape is null && (type.IsValueType || isList))) return null;
+        if (shape is null && type.IsInterface && CollectionShape.Of(type) is null) return null;
+        return value =>
+        {
+            if (KeyComparison.Of(value) is not { } keys || keys == shape?.Implied) return;
+            if (shape?.Ignores(keys, value) == true) return;
+            if (shape is not null && keys.Mark > 0) JsonOutput.Mark(keys.Mark);
+            else if (keys.Comparer is not null) JsonOutput.Doubt();
+        };
+    }
+}

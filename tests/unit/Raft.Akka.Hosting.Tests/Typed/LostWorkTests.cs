@@ -1,0 +1,105 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Simulation;
+
+#pragma warning disable RAFT020, RAFT021, RAFT022 // The actor makes the mistakes that these rules warn of.
+
+namespace Raft.Hosting.Tests.Typed;
+
+/// <summary>Work that no command would commit fails where it happens.</summary>
+public sealed class LostWorkTests
+{
+    private readonly Background _background = new();
+
+    public interface IExport : IActor
+    {
+        Task Start();
+
+        Task Release();
+
+        Task TellTwice(ICounter counter);
+
+        Task Count();
+
+        [ReadOnly]
+        Task<string> Status();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_discarded_task_cannot_change_the_state_even_during_another_command(bool isDuringCommand) =>
+        Host().Test(async test =>
+        {
+            var export = test.Actors.Get<IExport>("a");
+            await export.Start();
+
+            if (isDuringCommand) await export.Release();
+            else _background.Gate.SetResult();
+
+            var late = await Assert.ThrowsAsync<InvalidOperationException>(() => _background.Work!);
+            Assert.Contains("outside its handlers, in work that Start has left running", late.Message, StringComparison.Ordinal);
+            Assert.Equal("running", await export.Status());
+        });
+
+    [Fact]
+    public void A_function_that_makes_two_calls_sends_neither() => Host().Test(async test =>
+    {
+        var counter = test.Actors.Get<ICounter>("c");
+
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(() => test.Actors.Get<IExport>("a").TellTwice(counter));
+
+        await test.SettleAsync();
+        Assert.Contains("use one function for each call", failed.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await counter.Count());
+    });
+
+    [Fact]
+    public void A_command_that_would_change_a_copy_of_a_struct_fails() => Host().Test(async test => Assert.StartsWith(
+        "State.Rows.Add() changes a copy",
+        (await Assert.ThrowsAsync<ActorFailedException>(test.Actors.Get<IExport>("a").Count)).Message,
+        StringComparison.Ordinal));
+
+    private ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Export>().Add<Counter>())
+        .Services(services => services.AddSingleton(_background));
+
+    public record struct Tally(int Value)
+    {
+        public void Add() => Value++;
+    }
+
+    public sealed class Background
+    {
+        public TaskCompletionSource Gate { get; } = new();
+
+        public Task? Work { get; set; }
+    }
+
+    public sealed class ExportState
+    {
+        public string Status { get; set; } = "";
+
+        public Tally Rows { get; set; }
+    }
+
+    public sealed class Export(Background background) : ReplicatedActor<ExportState>, IExport
+    {
+        public async Task Start()
+        {
+            State.Status = "running";
+            background.Work = background.Gate.Task.ContinueWith(
+                _ => State.Status = "done", default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        }
+
+        public async Task Release() => background.Gate.SetResult();
+
+        public async Task TellTwice(ICounter counter) => Context.Tell(counter, async other =>
+        {
+            await other.Add(1);
+            await other.Add(2);
+        });
+
+        public async Task Count() => State.Rows.Add();
+
+        public async Task<string> Status() => State.Status;
+    }
+}

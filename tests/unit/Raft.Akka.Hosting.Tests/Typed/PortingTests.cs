@@ -1,0 +1,167 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Simulation;
+
+namespace Raft.Hosting.Tests.Typed;
+
+/// <summary>What code from other actor frameworks relies on.</summary>
+public sealed class PortingTests
+{
+    public interface IProfile : IActor
+    {
+        Task Rename(string? name);
+
+        Task Erase();
+
+        Task Tick(TimeSpan first, TimeSpan period);
+
+        Task Follow(IProfile other);
+
+        Task Bump(ICounter counter);
+
+        Task<int> Add(ICounter counter, bool bumps);
+
+        [ReadOnly]
+        Task<string> Show();
+    }
+
+    public interface IQuote : IActor
+    {
+        Task Open();
+
+        [ReadOnly]
+        Task<int> Price();
+    }
+
+    [Fact]
+    public void An_actor_knows_whether_it_exists_and_a_nullable_state_begins_as_null() => Host().Test(async test =>
+    {
+        var ann = test.Actors.Get<IProfile>("ann");
+        Assert.Equal("False null", await ann.Show());
+        await ann.Rename("Ann");
+        Assert.Equal("True Ann", await ann.Show());
+        await ann.Rename(null);
+        Assert.Equal("True null", await ann.Show());
+        await ann.Erase();
+        Assert.Equal("False null", await ann.Show());
+    });
+
+    [Fact]
+    public void A_timer_has_a_first_due_time_and_calls_a_private_method() => Host().Test(async test =>
+    {
+        var ann = test.Actors.Get<IProfile>("ann");
+        await ann.Tick(first: TimeSpan.FromSeconds(1), period: TimeSpan.FromSeconds(10));
+
+        await test.AdvanceAsync(TimeSpan.FromSeconds(2));
+        Assert.Equal("True +", await ann.Show());
+        await test.AdvanceAsync(TimeSpan.FromSeconds(10));
+        Assert.Equal("True ++", await ann.Show());
+    });
+
+    [Fact]
+    public void A_query_starts_the_timer_of_an_activation_again() => Host(maxActive: 1).Test(async test =>
+    {
+        var quote = test.Actors.Get<IQuote>("gold");
+        await quote.Open();
+        await test.Actors.Get<ICounter>("evicts").Add(1);
+        await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+        var before = await quote.Price();
+
+        await test.AdvanceAsync(TimeSpan.FromSeconds(3.5));
+
+        Assert.Equal(before + 3, await quote.Price());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_command_arrives_after_the_one_way_call_before_it(bool isSameHandler) =>
+        Host().WithFailovers(new SeedRange(1, 2)).Test(async test =>
+        {
+            var (ann, counter) = (test.Actors.Get<IProfile>("ann"), test.Actors.Get<ICounter>("c"));
+            for (var round = 1; round <= 3; round++)
+            {
+                if (!isSameHandler) await ann.Bump(counter);
+
+                Assert.Equal(11 * round, await ann.Add(counter, bumps: isSameHandler));
+            }
+        });
+
+    [Fact]
+    public void A_subscriber_of_a_base_class_gets_derived_events_whole() => Host().Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IProfile>("ann"), test.Actors.Get<IProfile>("bob"));
+        await bob.Follow(ann);
+
+        await ann.Rename("Ann");
+        await test.SettleAsync();
+
+        Assert.Equal("True Renamed { Name = Ann }", await bob.Show());
+    });
+
+    [Fact]
+    public void Filters_guard_watches_and_listings() => Host()
+        .Services(services => services.AddSingleton<IActorFilter, TenantFilter>()).Test(async test =>
+        {
+            var ann = test.Actors.Get<IProfile>("north/ann");
+            RequestContext.Set("tenant", "north");
+            await ann.Rename("Ann");
+            Assert.Equal("Ann", (await ann.WatchAsync<Renamed>(EventPosition.Oldest).FirstAsync()).Event.Name);
+            Assert.Single(await test.Actors.ListAsync<IProfile>("north/").ToListAsync());
+
+            RequestContext.Set("tenant", "south");
+
+            await Assert.ThrowsAsync<ActorRefusedException>(
+                async () => await ann.WatchAsync<Renamed>(EventPosition.Oldest).FirstAsync());
+            await Assert.ThrowsAsync<ActorRefusedException>(async () => await test.Actors.ListAsync<IProfile>().ToListAsync());
+        });
+
+    private static ActorSimulation Host(int maxActive = 100) => Simulate.Actors(actors =>
+        (actors.Add<Profile>().Add<Quote>().Add<Counter>().Groups, actors.MaxActiveActors) = (maxActive == 1 ? 1 : 2, maxActive));
+
+    public abstract record Change;
+
+    public sealed record Renamed(string? Name) : Change;
+
+    public sealed class Profile : ReplicatedActor<string?>, IProfile, IActorSubscriber<Change>
+    {
+        public async Task Rename(string? name) => Context.Publish(new Renamed(State = name));
+
+        public async Task Erase() => Context.Delete();
+
+        public async Task Tick(TimeSpan first, TimeSpan period) => Context.StartTimer("tick", first, period, OnTick);
+
+        public Task Follow(IProfile other) => Context.SubscribeAsync<Change>(other);
+
+        public Task Bump(ICounter counter) => counter.Bump();
+
+        public async Task<int> Add(ICounter counter, bool bumps)
+        {
+            if (bumps) await counter.Bump();
+            return await counter.Add(10);
+        }
+
+        public async Task<string> Show() => $"{Context.Exists} {State ?? "null"}";
+
+        public async Task OnEventAsync(Change value) => State = $"{value}";
+
+        private async Task OnTick() => State += "+";
+    }
+
+    public sealed class Quote : ReplicatedActor<int>, IQuote
+    {
+        public async Task Open() => State++;
+
+        public async Task<int> Price() => State;
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
+            Context.StartTimer<IQuote>("refresh", TimeSpan.FromSeconds(1), self => self.Open());
+    }
+
+    private sealed class TenantFilter : IActorFilter
+    {
+        public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
+            message.Name.StartsWith($"{RequestContext.Get("tenant")}/", StringComparison.Ordinal)
+                ? proceed()
+                : throw new ActorRefusedException("Not your tenant.");
+    }
+}
