@@ -1,5 +1,6 @@
 using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Backups;
+using Raft.Simulation.News;
 
 namespace Raft.Simulation;
 
@@ -11,7 +12,7 @@ internal static class Payments
 {
     /// <summary>The simulation, without options.</summary>
     public static ActorSimulation Simulation { get; } = new ActorSimulation(
-            new ReplicatedActorsOptions { HandlerTimeout = Payer.TimeLimit }.Add<Payer>().Add<Payee>(),
+            Press.AddTo(new ReplicatedActorsOptions { HandlerTimeout = Payer.TimeLimit }).Add<Payer>().Add<Payee>(),
             program => new BackupWorkload(program))
         .Calls(_ => throw new NotSupportedException("The workload chooses the calls."));
 }

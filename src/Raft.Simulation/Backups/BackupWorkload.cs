@@ -3,6 +3,7 @@ using Raft.Actors.Configuration;
 using Raft.ReplicatedActors.Activations;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
+using Raft.Simulation.News;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Backups;
@@ -22,11 +23,12 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     private readonly List<(TimeSpan Time, Dictionary<int, string> Payments)> _restored = [];
     private BackupWorkload _first = null!;
     private WorkloadRule _whole = null!;
+    private Press _press = null!;
     private Task _backups = Task.CompletedTask;
     private int _payments;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _press.Rule];
 
     /// <inheritdoc/>
     public override string? Unfinished => _backups.IsCompleted ? null : "no backup succeeds";
@@ -37,6 +39,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         base.Begin(group);
         _first = (BackupWorkload)group.World.Groups[0].Workload;
         _whole = _first._whole ?? new WorkloadRule(Whole, group);
+        _press = _first._press ?? new Press(group);
         if (_first == this) _backups = new BackupOperator(group.World, Restore).RunAsync();
     }
 
@@ -57,6 +60,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     /// <summary>Payers await only those with higher numbers, so no two wait for each other.</summary>
     public override Request NextRequest(int client, Random random)
     {
+        if (_press.Next() is { } typed) return RequestOf(typed);
         var (number, from, to) = (++_first._payments, random.Next(Payers), $"{random.Next(Payees)}");
         var via = from < Payers - 1 && random.Next(2) == 0 ? $"{random.Next(from + 1, Payers)}" : null;
         var work = TimeSpan.FromMilliseconds(random.Next(1, random.Next(10) == 0 ? 1500 : 100));
@@ -73,6 +77,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     {
         if (_backups.Exception?.InnerException is { } failure) throw new InvalidOperationException(failure.Message, failure);
         var final = PaymentsOf(FinalMachines);
+        if (_first == this) _press.Check(new ActorStates(Catalog, FinalMachines), "at the end");
         foreach (var (time, payments) in _restored)
         {
             var (number, actors) = payments.FirstOrDefault(payment => payment.Value != final.GetValueOrDefault(payment.Key));
@@ -85,8 +90,12 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         return _first.Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
     }
 
-    private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots) =>
-        _restored.Add((Group.Loop.Now, PaymentsOf(RestoredGroup.RestoreAll(Catalog, Group.World, snapshots))));
+    private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
+    {
+        ActorStateMachine[] groups = [.. RestoredGroup.RestoreAll(Catalog, Group.World, snapshots)];
+        _restored.Add((Group.Loop.Now, PaymentsOf(groups)));
+        _press.Check(new ActorStates(Catalog, groups), $"after a restore of the backup of {Group.Loop.Now.TotalSeconds:0.000} s");
+    }
 
     /// <summary>Returns the actors that each payment has changed, each as often as it has.</summary>
     private Dictionary<int, string> PaymentsOf(IEnumerable<ActorStateMachine> groups)

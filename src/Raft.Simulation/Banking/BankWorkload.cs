@@ -8,6 +8,7 @@ using Raft.ReplicatedActors.Protocol;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
+using Raft.Simulation.News;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Banking;
@@ -35,12 +36,13 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     private Postmaster _postmaster = null!;
     private Rollout _rollout = null!;
     private ClerkDeploys _deploys = null!;
+    private Press _press = null!;
     private ActorCall? _repeated;
     private int _commands;
 
     /// <inheritdoc/>
     public override IEnumerable<WorkloadRule> Rules =>
-        [.. base.Rules, .. _audit.Rules, .. _cards.Rules, .. _mail.Rules, _rollout.Rule];
+        [.. base.Rules, .. _audit.Rules, .. _cards.Rules, .. _mail.Rules, _rollout.Rule, _press.Rule];
 
     /// <inheritdoc/>
     public override string? Unfinished => _audit.OpenAlarm is { } alarm
@@ -66,6 +68,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         _deploys = _first._deploys ?? new ClerkDeploys(group.World) { HasShapes = () => _mail.HasShapes };
         _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec) { OnParcelSent = _deploys.OnParcelSent };
         _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
+        _press = _first._press ?? new Press(group);
         var random = group.Random("subscribers");
         var accounts = Enumerable.Range(0, Accounts).Select(number => (nameof(Account), Account.NameOf(number)));
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
@@ -90,6 +93,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     {
         var call = NextCall(random);
         var request = RequestOf(call);
+        if (Press.Has(call)) return request;
         if (call.Message is not INumbered command)
             return random.Next(2) == 0 ? request : request with { Kind = RequestType.StaleQuery };
         _audit.OnInvoked(command);
@@ -99,7 +103,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     /// <inheritdoc/>
     public override void OnReturned(Operation operation)
     {
-        if (operation is not { Outcome: OperationOutcome.Done, Request.Tag: ActorCall call }) return;
+        if (operation is not { Outcome: OperationOutcome.Done, Request.Tag: ActorCall call } || Press.Has(call)) return;
         var outcome = Outcome.Parser.ParseFrom(operation.Result.Span);
         _audit.OnRefused(outcome.Refused);
         if (outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result) return;
@@ -128,6 +132,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
                 _audit.OnNotSucceeded(command, operation.Outcome);
         }
 
+        if (_first == this) _press.Check(new ActorStates(Catalog, FinalMachines), "at the end");
         return _first.Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
     }
 
@@ -169,6 +174,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         foreach (var (key, record) in machine.Actors)
         {
             if (_states.GetValueOrDefault(key).Span.SequenceEqual(record.State.Span)) continue;
+            if (Press.Has(ActorKey.Parse(key).Kind)) continue;
             changed.Add((key, StateOf(key, _states[key] = record.State)));
         }
 
@@ -192,7 +198,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     /// <remarks>The query of a journal comes twice, so that the second one may get the objects of the first.</remarks>
     protected ActorCall NextCall(Random random)
     {
-        var call = _repeated ?? NextCall(random, ++_first._commands);
+        var call = _repeated ?? (_rollout.LogsDecisions ? _press.Next() : null) ?? NextCall(random, ++_first._commands);
         _repeated = _repeated is null && call.Message is Look && call.Actor == typeof(Journal) ? call : null;
         return call;
     }

@@ -1,6 +1,7 @@
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Handlers;
+using Raft.Simulation.News;
 
 namespace Raft.Simulation.Banking;
 
@@ -39,7 +40,8 @@ internal abstract class ClerkBuild
         public override ActorCatalogs Catalogs { get; }
 
         /// <summary>Cards keep the behaviour of earlier releases, by which a failure ends a firing.</summary>
-        public override ReplicatedActorsOptions NewOptions() => _migrate(new() { HandlerTimeout = Account.TimeLimit })
+        public override ReplicatedActorsOptions NewOptions() =>
+            _migrate(Press.AddTo(new() { HandlerTimeout = Account.TimeLimit }))
             .Add<Account>().PlaceBy<Account>(Account.BranchOf)
             .Add<Journal>()
             .Add<Card>().PlaceBy<Card>(Account.BranchOf).Retry<Card>(RetryPolicy.Never)

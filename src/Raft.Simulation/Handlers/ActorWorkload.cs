@@ -164,9 +164,16 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     /// <summary>Adds what a process gives the handlers of this group.</summary>
     protected virtual ActorHost Complete(ActorHost host, HostProcess process) => host;
 
-    protected Request RequestOf(ActorCall call)
+    protected Call CallOf(ActorCall call)
     {
         var message = Catalog.KindOf(call.Actor).CallOf(Catalog.Codec, call.Name, call.Message);
+        if (!call.Request.IsEmpty) message.Request = call.Request;
+        return message;
+    }
+
+    protected Request RequestOf(ActorCall call)
+    {
+        var message = CallOf(call);
         var text = $"{ActorKey.Of(message.Kind, message.Name)}: {call.Message}";
         var group = GroupOf(message);
         if (call.Message is not ICommand)

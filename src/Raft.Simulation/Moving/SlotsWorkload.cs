@@ -13,6 +13,7 @@ using Raft.Simulation.Banking;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Handlers;
+using Raft.Simulation.News;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Moving;
@@ -156,13 +157,26 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
     {
         if (_repetitions.Count > 0 && _random.Chance(Keyed)) return _repetitions[_random.Next(_repetitions.Count)](process);
         var next = NextCall(_random);
-        var call = Catalog.KindOf(next.Actor).CallOf(Catalog.Codec, next.Name, next.Message);
+        var call = CallOf(next);
+        if (Press.Has(next)) return TryAsync(process, call);
         if (next.Message is not INumbered command) return ReadAsync(process, call);
         Audit.OnInvoked(command);
         var keepsKeys = Group.Settings is { SessionTimeout.TotalMinutes: > 10, MaxSessions: > 1000 };
         if (!keepsKeys || command is Shred || !_random.Chance(Keyed)) return SendAsync(process, call, command, key: null);
         _repetitions.Add(from => SendAsync(from, call.Clone(), command, new IdempotencyKey($"k{command.Number}")));
         return _repetitions[^1](process);
+    }
+
+    private async Task TryAsync(HostProcess process, Call call)
+    {
+        try
+        {
+            await ClientOf(process).CallAsync(call, key: null, consistency: null, default).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RaftClientException or ActorFailedException or ActorRefusedException)
+        {
+            // The states show at the end whether it has done all or nothing.
+        }
     }
 
     private async Task SendAsync(HostProcess process, Call call, INumbered command, IdempotencyKey? key)

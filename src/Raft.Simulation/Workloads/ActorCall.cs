@@ -1,4 +1,6 @@
+using Google.Protobuf;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Requests;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.Simulation.Workloads;
@@ -13,6 +15,9 @@ public sealed class ActorCall
     internal string Name { get; }
 
     internal object Message { get; }
+
+    /// <summary>The request context, as a message carries it.</summary>
+    internal ByteString Request { get; private init; } = ByteString.Empty;
 
     /// <summary>A command for an actor.</summary>
     /// <typeparam name="TActor">The class of the actor.</typeparam>
@@ -36,4 +41,10 @@ public sealed class ActorCall
     /// <param name="query">The query.</param>
     public static ActorCall To<TActor, TAnswer>(string name, IQuery<TAnswer> query)
         where TActor : ReplicatedActor => new(typeof(TActor), name, query);
+
+    /// <summary>Returns the same call with one value in its request context.</summary>
+    internal ActorCall With(string key, string value) => new(Actor, Name, Message)
+    {
+        Request = RequestValues.Empty.WithValues(RequestValues.Empty.Values.SetItem(key, value)).ToBytes(),
+    };
 }

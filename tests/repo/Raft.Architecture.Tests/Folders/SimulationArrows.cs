@@ -21,16 +21,17 @@ internal static class SimulationArrows
         ("Placing", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters", "Catalog"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
         ("Testing", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Scenarios", "Handlers"]),
-        ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
-        ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
-        ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("News", ["Engine", "Workloads", "Clusters"]),
+        ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers", "News"]),
+        ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking", "News"]),
+        ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "News"]),
         ("Connecting", ["Engine", "Network", "Clusters"]),
         ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing",
+            "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing", "News",
         ]),
     ]);
 
