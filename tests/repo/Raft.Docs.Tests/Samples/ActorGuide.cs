@@ -38,6 +38,12 @@ internal static class ActorGuide
         Task<Item[]> Items();
     }
 
+    public interface IShelf : IActor
+    {
+        [Throws(typeof(OutOfStockException))]
+        Task Reserve(int count);
+    }
+
     public interface IAudit : IActor
     {
         Task Follow(ICart cart);
@@ -60,6 +66,20 @@ internal static class ActorGuide
     public sealed record ItemAdded(Item Item);
 
     public sealed record Receipt(decimal Amount);
+
+    public sealed class OutOfStockException() : Exception("The shelf is empty.");
+
+    public sealed class Shelf : ReplicatedActor<int>, IShelf
+    {
+        public async Task Reserve(int count) => State -= count <= State ? count : throw new OutOfStockException();
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken)
+        {
+            Context.StartTimer("refresh", dueTime: TimeSpan.Zero, period: TimeSpan.FromSeconds(5), RefreshAsync);
+        }
+
+        private async Task RefreshAsync() => State = 10;
+    }
 
     public sealed class CartState
     {
