@@ -59,12 +59,11 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
     /// <exception cref="ActorDefinitionException">The watched class may be the same under a new name.</exception>
     public void RequireUnrelated(string stored, StoredName wanted)
     {
-        static string PlaceOf(string full) => full.Split('<')[0] is var name ? name[..(name.LastIndexOfAny(['.', ':']) + 1)] : "";
-        if (_gone.Contains(stored) && PlaceOf(stored) == PlaceOf(wanted.Full))
+        if (_gone.Contains(stored))
             throw new ActorDefinitionException(
                 $"{kind} has published the event {StoredName.LocalOf(stored)}, which has no class in this build. If "
                 + $"{wanted.Local} is its new name, give that "
-            + $"[StoredName(\"{stored.Replace("global::", "", StringComparison.Ordinal)}\")]; "
+                + $"[StoredName(\"{stored.Replace("global::", "", StringComparison.Ordinal)}\")]; "
                 + $"if not, put [FormerMember(\"{StoredName.LocalOf(stored)}\")] on the actor's class.");
     }
 

@@ -1,8 +1,6 @@
 using System.Buffers;
-using System.Collections;
 using System.Reflection;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
 

@@ -89,7 +89,7 @@ internal sealed class ShapeType
     /// <summary>For a reference to an actor: the interfaces that it may have.</summary>
     public string[]? Actors { get; set; }
 
-    public bool IsValid() => Tuples?.Values.Contains(null) != true
+    public bool IsValid() => Tuples?.ContainsValue(null!) != true
         && new IEnumerable<string?>?[] { Members?.Values, Ignored, Required, Derived?.Values, Texts?.Values, Actors }
             .All(names => names?.Contains(null) != true);
 }

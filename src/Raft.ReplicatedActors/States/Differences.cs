@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 
 namespace Raft.ReplicatedActors.States;
@@ -125,7 +124,7 @@ internal sealed class Differences(bool keepsIdentity)
     /// A converter for a type of another library decides what counts, because the program can't mark that type's fields. One for
     /// the program's own type is easily left behind when that gets a member.
     /// </summary>
-    private string? OfConverted(Type converter, object? value, object? copy, ValuePath path)
+    private static string? OfConverted(Type converter, object? value, object? copy, ValuePath path)
     {
         if (converter.DeclaringType == typeof(ProtobufConverter))
             return value is not IMessage || value.Equals(copy)

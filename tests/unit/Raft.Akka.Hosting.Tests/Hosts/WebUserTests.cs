@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Raft.Hosting.Web;
-using Raft.ReplicatedActors.Requests;
 
 namespace Raft.Hosting.Tests.Hosts;
 

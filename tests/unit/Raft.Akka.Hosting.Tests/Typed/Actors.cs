@@ -45,7 +45,9 @@ public sealed class Counter : ReplicatedActor<int>, ICounter
 
     public Task Forget(ICounter other)
     {
+#pragma warning disable RAFT020 // The mistake is the point.
         _ = other.Add(1);
+#pragma warning restore RAFT020
         return Task.CompletedTask;
     }
 

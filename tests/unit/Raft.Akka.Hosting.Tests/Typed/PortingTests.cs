@@ -10,7 +10,7 @@ public sealed class PortingTests
     {
         Task Rename(string? name);
 
-        Task Erase();
+        Task Forget();
 
         Task Tick(TimeSpan first, TimeSpan period);
 
@@ -41,7 +41,7 @@ public sealed class PortingTests
         Assert.Equal("True Ann", await ann.Show());
         await ann.Rename(null);
         Assert.Equal("True null", await ann.Show());
-        await ann.Erase();
+        await ann.Forget();
         Assert.Equal("False null", await ann.Show());
     });
 
@@ -126,7 +126,7 @@ public sealed class PortingTests
     {
         public async Task Rename(string? name) => Context.Publish(new Renamed(State = name));
 
-        public async Task Erase() => Context.Delete();
+        public async Task Forget() => Context.Delete();
 
         public async Task Tick(TimeSpan first, TimeSpan period) => Context.StartTimer("tick", first, period, OnTick);
 

@@ -91,7 +91,7 @@ public sealed class ComparisonTests
     {
         var (stored, current) = (ShapeOf<Score>(Plain), ShapeOf<Credits>(Plain));
 
-        Assert.Empty(new Comparison(stored, current, [new(ShapeOf<Nothing>(Plain), IsLater: true)]).Reasons);
+        Assert.Empty(new Comparison(stored, current, [new(ShapeOf<Bare>(Plain), IsLater: true)]).Reasons);
         Assert.Empty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: true, IsStrict: false)]).Reasons);
         Assert.NotEmpty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: true)]).Reasons);
         Assert.NotEmpty(new Comparison(stored, current, [new(ShapeOf<Box<string>>(Plain), IsLater: false)]).Reasons);
@@ -207,7 +207,7 @@ public sealed class ComparisonTests
         public int Points { get; set; }
     }
 
-    public sealed record Nothing;
+    public sealed record Bare;
 
     [FormerMember("Points")]
     public sealed record Acknowledged(string Name);
