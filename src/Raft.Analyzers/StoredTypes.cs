@@ -48,9 +48,6 @@ internal sealed class StoredTypes(ProgramFacts facts, Action<DiagnosticDescripto
 
     private void ExamineDerived(INamedTypeSymbol declared, ISymbol holder)
     {
-        var fallsBack = declared.Attributes("JsonPolymorphic").SelectMany(one => one.NamedArguments)
-            .Any(option => option.Key == "UnknownDerivedTypeHandling");
-        if (fallsBack) return;
         foreach (var used in facts.UsedAs(declared))
         {
             if (!DerivedTypes(declared).Any(derived => derived.HasName && derived.Type.Is(used)))

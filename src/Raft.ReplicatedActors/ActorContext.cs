@@ -186,7 +186,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <summary>Starts a timer whose first tick comes after another pause than the others.</summary>
     /// <param name="timer">The timer's name.</param>
     /// <param name="dueTime">The pause before the first tick, from zero to 10 minutes.</param>
-    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes.</param>
+    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes; infinite for none.</param>
     /// <param name="message">The command.</param>
     public void StartTimer(string timer, TimeSpan dueTime, TimeSpan period, ICommand message) =>
         Start(new StartTimer(timer, period, message) { DueTime = dueTime });
@@ -194,7 +194,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <summary>Starts a timer that runs a method of this actor as a command. The method may be private.</summary>
     /// <param name="timer">The timer's name.</param>
     /// <param name="dueTime">The pause before the first tick, from zero to 10 minutes.</param>
-    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes.</param>
+    /// <param name="period">The pause before each further tick, from 1 millisecond to 10 minutes; infinite for none.</param>
     /// <param name="tick">The method, or a lambda that uses the actor's members and no local variable.</param>
     /// <exception cref="ActorDefinitionException">It is neither.</exception>
     public void StartTimer(string timer, TimeSpan dueTime, TimeSpan period, Func<Task> tick) =>
@@ -283,7 +283,8 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     private void Start(StartTimer timer)
     {
         ArgumentNullException.ThrowIfNull(timer.Timer, nameof(timer));
-        if (timer.Period.TotalMilliseconds is < 1 or > 600_000)
+        if (timer.Period.TotalMilliseconds is < 1 or > 600_000
+            && !(timer.Period == Timeout.InfiniteTimeSpan && timer.DueTime is not null))
             throw new ActorDefinitionException(
                 $"The timer {timer.Timer} needs a period of 1 ms to 10 minutes; or use a reminder.");
         if (timer.DueTime?.TotalMilliseconds is < 0 or > 600_000)

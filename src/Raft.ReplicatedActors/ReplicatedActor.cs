@@ -42,6 +42,9 @@ public abstract class ReplicatedActor
     /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>
     internal ActorFailedException? Unreadable { get; private protected set; }
 
+    /// <summary>Set by each use of the state.</summary>
+    internal bool HasUsedState { get; set; }
+
     /// <summary>Whether the calling code does not belong to the handler that is using this object.</summary>
     private protected bool IsLate => _onLateWork is not null && (_handler is not { } own || RunningHandler.Current != own);
 
@@ -161,7 +164,12 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     /// <exception cref="InvalidOperationException">The calling code does not belong to the handler that is running.</exception>
     protected TState State
     {
-        get => IsLate ? ReadLate() : Own;
+        get
+        {
+            HasUsedState = true;
+            return IsLate ? ReadLate() : Own;
+        }
+
         set
         {
             if (!IsLate) Own = value;
@@ -194,6 +202,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         (Own, _unknownMembers) = codec is IStateCodec states
             ? (states.ReadState<TState>(state, out var unknown), unknown)
             : (codec.Read<TState>(new ReadOnlySequence<byte>(state)), null);
+        // This build has written all states of the object but its first.
+        if (_stored is null) (codec as IStateCodec)?.RequireWhole(state, _state);
         _stored ??= new StoredState(codec, state);
     }
 

@@ -23,6 +23,9 @@ public sealed class JsonRaftCodec : IRaftCodec
     public JsonRaftCodec(JsonSerializerOptions options)
         : this(options, options.GetTypeInfo, "the resolvers of the options")
     {
+        // JsonSerializer does this at its first call, and GetTypeInfo does not.
+        if (options.TypeInfoResolver is null && JsonSerializer.IsReflectionEnabledByDefault)
+            options.TypeInfoResolver = JsonSerializerOptions.Default.TypeInfoResolver;
     }
 
     private JsonRaftCodec(JsonSerializerOptions options, Func<Type, JsonTypeInfo?> typeInfo, string source) =>

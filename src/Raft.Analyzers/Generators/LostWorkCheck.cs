@@ -76,8 +76,28 @@ internal static class LostWorkCheck
     /// <summary>The arguments of a call are computed at once, and a one-way call is stored at once.</summary>
     private static bool UsesActor(IOperation work) => work is IInvocationOperation call
         ? IsOfActor(call) || call.Descendants().OfType<IDelegateCreationOperation>().Any(UsesActor)
+            || call.Arguments.Any(argument => IsPartOfState(argument.Value, call))
             || (call.Instance is IInvocationOperation first && first.Type.IsTask() && UsesActor(first))
-        : work.Descendants().Any(IsOfActor);
+        : work.Descendants().Any(use => IsOfActor(use) || (use is ILocalReferenceOperation && IsPartOfState(use, work)));
+
+    /// <summary>
+    /// Whether a value is an object within the state, also by way of a variable. Only the program can change it.
+    /// </summary>
+    private static bool IsPartOfState(IOperation value, IOperation work) =>
+        value.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String, IsRecord: false }
+        && (work is not IInvocationOperation call || call.TargetMethod.IsInSource()) && ComesFromState(value);
+
+    private static bool ComesFromState(IOperation? value) => value switch
+    {
+        IConversionOperation conversion => ComesFromState(conversion.Operand),
+        IMemberReferenceOperation part => part.Member.IsOfActor("State") || ComesFromState(part.Instance),
+        ILocalReferenceOperation local => RootOf(local).Descendants().OfType<IVariableDeclaratorOperation>()
+            .Any(one => one.Symbol.Is(local.Local) && one.Syntax.Span.End <= local.Syntax.SpanStart
+                && ComesFromState(one.Initializer?.Value)),
+        _ => false,
+    };
+
+    private static IOperation RootOf(IOperation operation) => operation.Parent is { } parent ? RootOf(parent) : operation;
 
     private static bool IsOfActor(IOperation use) => use switch
     {

@@ -14,7 +14,8 @@ internal static class StructCopies
     public static string? MistakeIn(IInvocationOperation call)
     {
         var method = call.TargetMethod.OriginalDefinition;
-        var returnsCopy = call.Parent is not IExpressionStatementOperation && method.ReturnType.Is(method.ContainingType);
+        var returnsCopy = (call.Parent is not IExpressionStatementOperation && method.ReturnType.Is(method.ContainingType))
+            || method.Parameters.Any(one => one.RefKind is RefKind.Out or RefKind.Ref);
         return IsCopy(call.Instance) && IsInState(call.Instance) && !returnsCopy && ChangesItself(method, [])
             ? $"{call.Instance!.Syntax}.{method.Name}() changes a copy, because {method.ContainingType.Name} is a struct; make "
                 + "it a class, or change a variable and assign that"

@@ -59,7 +59,9 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
             : hasFailed && _backoff > change.Period ? _backoff
             : change.Period;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
-        if (!IsStopped && change.Period > TimeSpan.Zero) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
+        if (IsStopped || change.Period == TimeSpan.Zero) return;
+        if (change.Period > TimeSpan.Zero || !_hasTicked) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
+        else Remove();
     }
 
     private static void Change(ActorJob job, List<TimerChange> changes)
@@ -72,6 +74,13 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
             if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Decider, one)).Await();
             else job.Scheduler.LogLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
         }
+    }
+
+    /// <summary>A timer without a period has had its only tick.</summary>
+    private void Remove()
+    {
+        var activation = decider.Activations.Find(ActorKey.Of(change.Call!.Kind, change.Call.Name));
+        if (activation?.Timers?.GetValueOrDefault(change.Name) == this) activation.Timers.Remove(change.Name);
     }
 
     private void Tick()

@@ -186,6 +186,13 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }
 
+    /// <summary>A field may refer to the state, so the object keeps its state as long as that equals the stored one.</summary>
+    protected override void Load(ActorInstance instance, ActorRecord stored)
+    {
+        if (!instance.IsActivated || Kind.Factory.Aliases.Length == 0 || !Holds(instance.Actor, stored))
+            base.Load(instance, stored);
+    }
+
     protected override void End(Handled handled, ActorInstance? instance)
     {
         Keep(handled, isHandled: true);
@@ -194,6 +201,18 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         follower?.Give(After, instance);
         Scheduler.Turns.Post(OnTurn);
         if (follower is not null) Scheduler.Host.Runner.Run(follower);
+    }
+
+    private bool Holds(ReplicatedActor actor, ActorRecord stored)
+    {
+        try
+        {
+            return Scheduler.Catalog.Shapes.StatesOf(Kind).Save(actor).State.Span.SequenceEqual(stored.State.Span);
+        }
+        catch (ActorDefinitionException)
+        {
+            return false;
+        }
     }
 
     private void Keep(Handled handled, bool isHandled)

@@ -319,10 +319,10 @@ internal abstract class HandlerJob(
     {
         // Its timers must not act for whoever happens to call first.
         RequestContext.Clear();
-        _isActivating = true;
+        (_isActivating, instance.Actor.HasUsedState) = (true, false);
         await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
-        _isActivating = false;
-
+        (_isActivating, instance.HasRunActivation) = (false, true);
+        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory.NotStored.Length > 0) instance.FilledFrom = Before?.State;
         // A query sees only what is committed, whether its object is new or not.
         (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
         if (IsQuery && Before is { } before) Load(instance, before);
@@ -341,10 +341,11 @@ internal abstract class HandlerJob(
     private ReplicatedActor Activate(ref ActorInstance? instance)
     {
         RequireShapeOfMessage();
-        if (Before is null && scheduler.Shapes.HeldKinds.TryGetValue(Kind, out var renamed))
-            throw Outcomes.Unreadable(renamed).ToException();
+        if (scheduler.Shapes.HeldKinds is { Count: > 0 } kinds && kinds.TryGetValue(Kind, out var held)
+            && (Before is null || held.HasStoredActors))
+            throw Outcomes.Unreadable(held.Why).ToException();
         if (!IsQuery && Handler.Method.Mistake is { } mistake) throw new ActorDefinitionException(mistake);
-        if (Before is null && instance is not null)
+        if (Before is null && instance is { Inherited: null })
         {
             scheduler.End(instance);
             instance = null;

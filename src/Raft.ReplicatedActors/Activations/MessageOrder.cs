@@ -45,9 +45,9 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         }
     }
 
-    private static bool IsFor(WrittenAction action, string receiver) => action.Action is TellActor
-        ? ActorKey.Of(action.Effect!.Call.Kind, action.Effect.Call.Name) == receiver
-        : action.ToSubscribers?.Exists(message => message.Subscription.Subscriber == receiver) == true;
+    /// <summary>Events don't count, or another actor could break a handler by subscribing.</summary>
+    private static bool IsFor(WrittenAction action, string receiver) =>
+        action.Action is TellActor && ActorKey.Of(action.Effect!.Call.Kind, action.Effect.Call.Name) == receiver;
 
     private async Task AwaitOutboxAsync(string receiver)
     {
@@ -63,7 +63,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         if (!message.IsOneWayCall)
             throw new ActorDefinitionException(
                 $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
-                + "what Tell or Publish sends to the same actor after the commit. Await the command first.");
+                + "what Tell sends to the same actor after the commit. Await the command first.");
         if (message.IsSent || !job.Recorded!.TryMark(message, isSent: true)) return;
         var call = message.Effect!.Call.Clone();
         job.Scheduler.Catalog.Shapes.AddText(call);

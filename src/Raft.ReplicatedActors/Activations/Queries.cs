@@ -78,7 +78,14 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
     private void Start(QueryJob job)
     {
         job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
-        job.Give(job.Before, job.Handler is OwnHandler ? null : _idle.Take(job.Key));
+        var idle = job.Handler is OwnHandler ? null : _idle.Take(job.Key);
+        if (idle?.FilledFrom is { } source && !source.Span.SequenceEqual((job.Before?.State ?? default).Span))
+        {
+            scheduler.End(idle);
+            idle = null;
+        }
+
+        job.Give(job.Before, idle);
         scheduler.Start(job);
     }
 
@@ -140,6 +147,7 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
         protected override void Load(ActorInstance instance, ActorRecord stored)
         {
             var (actor, state) = (instance.Actor, stored.State);
+            if (Kind.Factory.Aliases.Length > 0) instance.FilledFrom = state;
             if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
             base.Load(instance, stored);
             var codec = StateCodec.Of(Scheduler.Catalog.Codec);

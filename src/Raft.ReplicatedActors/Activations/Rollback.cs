@@ -19,19 +19,22 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
     {
         var factory = job.Kind.Factory;
         var isActivated = instance.IsActivated || !factory.Hooks.HasActivation;
-        if (job.Before is null || instance.Actor.Unreadable is not null || !(isActivated || instance.IsSuccessor)) return default;
+        if (instance.Actor.Unreadable is not null || !(isActivated || instance.HasRunActivation || instance.IsSuccessor))
+            return default;
         try
         {
             instance.Actor.RequireUnchangedFields?.Invoke();
             if (factory.NotStored.Length > 0 && HasChangedState(job, instance.Actor))
                 return new(Next: null, Sentence(job, factory.NotStored, "the command had changed the state"));
-            if (isActivated && !factory.HasOwnServices(job.Scheduler.Host.Services)) return new(instance, Reset: null);
-            var kept = instance.Inherited ?? [.. factory.NotStored.Select(field => (field, Value: field.GetValue(instance.Actor)))
+            if (job.Before is not null && isActivated && !factory.HasOwnServices(job.Scheduler.Host.Services))
+                return new(instance, Reset: null);
+            var kept = instance.Inherited ?? [.. factory.NotStored.Except(factory.Aliases)
+                .Select(field => (field, Value: field.GetValue(instance.Actor)))
                 .Where(one => one.Value is null || IsData(one.Value.GetType()))];
             var lost = factory.NotStored.Except(kept.Select(one => one.Field)).ToArray();
             var next = kept.Count > 0 ? factory.Create(job.Scheduler.Host.Services) : null;
             if (next is not null) (next.IsSuccessor, next.Inherited) = (true, kept);
-            return new(next, Sentence(job, lost, "its scoped services are replaced"));
+            return new(next, Sentence(job, lost, "its object and its scoped services are replaced"));
         }
 #pragma warning disable CA1031 // The user's code may throw anything. The next command then gets a new object.
         catch (Exception)
@@ -44,11 +47,25 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
     /// <summary>Another build may have written the stored bytes, so they are compared as this one writes them.</summary>
     private static bool HasChangedState(HandlerJob job, ReplicatedActor actor)
     {
-        var (states, before) = (job.Scheduler.Catalog.Shapes.StatesOf(job.Kind), job.Before!.Value);
+        var states = job.Scheduler.Catalog.Shapes.StatesOf(job.Kind);
+        if (job.Before is not { } before) return actor.CurrentState is not null && !IsNew(job, states.Save(actor).State);
         var now = states.Save(actor).State;
         if (now.Span.SequenceEqual(before.State.Span)) return false;
         states.Load(actor, before.State, before.Shape, job.Scheduler.Shapes.History);
         return !now.Span.SequenceEqual(states.Save(actor).State.Span);
+    }
+
+    private static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
+    {
+        var blank = job.Kind.Factory.Create(job.Scheduler.Host.Services);
+        try
+        {
+            return job.Scheduler.Catalog.Shapes.StatesOf(job.Kind).Save(blank.Actor).State.Span.SequenceEqual(state.Span);
+        }
+        finally
+        {
+            job.Scheduler.End(blank);
+        }
     }
 
     /// <summary>Whether a value can hold no service, nor the former object.</summary>

@@ -49,8 +49,9 @@ internal static class ShapeRecorder
     private static void Add(ActorJob job, ActorChange change, ulong id)
     {
         if (id == 0 || job.Scheduler.Shapes.History.Find(id) is not null || change.Shapes.Any(shape => shape.Id == id)) return;
-        var own = job.Scheduler.Catalog.Shapes.Find(id)!.Stored;
-        change.Shapes.Add(new StoredShape(own) { Since = job.UtcNow.ToUnixTimeMilliseconds(), IsAssumed = false });
+        var own = job.Scheduler.Catalog.Shapes.Find(id)!;
+        if (job.Scheduler.Shapes.WhyUnsettled(own) is { } why) throw Outcomes.Unreadable(why).ToException();
+        change.Shapes.Add(new StoredShape(own.Stored) { Since = job.UtcNow.ToUnixTimeMilliseconds(), IsAssumed = false });
     }
 
     private static IEnumerable<StoredShape> MissingOf(ActorKind kind, ProgramShapes program, GroupShapes group)
@@ -59,7 +60,7 @@ internal static class ShapeRecorder
         IEnumerable<NamedShape> assumed = group.HasUnshaped(kind.Name) && history.AssumedFor(states.Current) is null
             ? program.CommandsOf(kind).Prepend(states.First)
             : [];
-        var changed = states.Shapes.Where(own => history.Find(own.Id) is null
+        var changed = states.Shapes.Where(own => history.Find(own.Id) is null && group.WhyUnsettled(own) is null
             && history.All.Any(other => other.Version == own.Version && other.IsNamedLike(own)));
         return assumed.Select(shape => new StoredShape(shape.Stored) { IsAssumed = true })
             .Concat(changed.Select(shape => shape.Stored.Clone()));

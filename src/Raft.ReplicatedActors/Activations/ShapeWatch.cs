@@ -29,7 +29,7 @@ internal sealed class ShapeWatch(ActivationScheduler scheduler, GroupShapes shap
     /// <summary>What this build would misread, as sentences.</summary>
     public IEnumerable<string> Misread => shapes.InUse.Concat(OfUnhandled()).DistinctBy(shape => shape.Id)
         .SelectMany(shape => scheduler.Catalog.Shapes.Misreadings(shape, shapes.History))
-        .Concat(shapes.HeldKinds.Values.Order(StringComparer.Ordinal)).Distinct().Take(MaxSentences);
+        .Concat(shapes.HeldKinds.Values.Select(held => held.Why).Order(StringComparer.Ordinal)).Distinct().Take(MaxSentences);
 
     public void Begin()
     {

@@ -63,7 +63,7 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
             throw new ActorDefinitionException(
                 $"{kind} has published the event {StoredName.LocalOf(stored)}, which has no class in this build. If "
                 + $"{wanted.Local} is its new name, give that "
-                + $"[StoredName(\"{stored.Replace("global::", "", StringComparison.Ordinal)}\")]; "
+                + $"[StoredName(\"{StoredName.LocalOf(stored)}\")]; "
                 + $"if not, put [FormerMember(\"{StoredName.LocalOf(stored)}\")] on the actor's class.");
     }
 

@@ -35,7 +35,7 @@ public static class ActorShapes
         var history = recorded.Aggregate(ShapeHistory.Empty, (known, shape) => known.With(shape));
         var gone = recorded.Where(shape => shape.Stored.Kind.Length == 0 && !own.Any(shape.IsNamedLike))
             .Where(shape => !catalog.Kinds.Any(kind => kind.HasGivenUp(shape.Stored.FullType))).Select(NotListed);
-        var replaced = catalog.Shapes.Kinds.Find(history, isOnlyGroup: true).Values;
+        var replaced = catalog.Shapes.Kinds.Find(history, isOnlyGroup: true).Values.Select(held => held.Why);
         string[] found =
             [.. recorded.SelectMany(shape => catalog.Shapes.Misreadings(shape, history)).Union(gone).Union(replaced)];
         if (found.Length > 0)

@@ -46,6 +46,9 @@ internal sealed class ActorFactory
     /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
     public FieldInfo[] NotStored => field ??= [.. ActorFields.Marked(_actor)];
 
+    /// <summary>Those of them that can refer to a part of the state.</summary>
+    public FieldInfo[] Aliases => field ??= Array.FindAll(NotStored, one => StateAliases.ArePossible(one.FieldType, StateType));
+
     /// <summary>Whether a service in the constructor belongs to one object, and so may hold what a command has begun.</summary>
     public bool HasOwnServices(IServiceProvider? services) => _injecting is not null && (_hasOwnServices ??= Compare(services!));
 
@@ -119,6 +122,12 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
 
     /// <summary>Whether a handler has succeeded with it, so that its activation counts.</summary>
     public bool IsActivated { get; set; }
+
+    /// <summary>Whether its activation has run to the end, even if the handler after it has thrown.</summary>
+    public bool HasRunActivation { get; set; }
+
+    /// <summary>For queries: the state from which its fields may have been filled; null if they don't depend on it.</summary>
+    public ReadOnlyMemory<byte>? FilledFrom { get; set; }
 
     /// <summary>Whether it replaces an object whose command has failed, and continues its fields.</summary>
     public bool IsSuccessor { get; set; }

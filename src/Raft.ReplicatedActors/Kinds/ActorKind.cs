@@ -131,7 +131,7 @@ internal sealed class ActorKind
     public string? WhyItLacksEvent(string full) => HasGivenUp(full)
         ? null
         : $"Actors of {Name} subscribe to the event {StoredName.LocalOf(full)}, which they don't handle in this build. If its "
-            + $"class was renamed, give that [StoredName(\"{full}\")]; if it is given up, put "
+            + $"class was renamed, give that [StoredName(\"{StoredName.LocalOf(full)}\")]; if it is given up, put "
             + $"[FormerMember(\"{StoredName.LocalOf(full)}\")] on {Actor.Name}.";
 
     /// <summary>Returns a message as filters see it.</summary>

@@ -40,7 +40,9 @@ internal sealed class DerivedEvents(Type actor, IEnumerable<MessageHandler> hand
             where type.IsAssignableTo(wanted) && !type.IsAbstract && !type.IsByRefLike
                 && (!Fields.IsOfDotNet(type) || PlainTypes.IsScalar(type))
             let message = typeof(DerivedEventCall<,>).MakeGenericType(wanted, type)
+            // A subscriber may have handled the class itself in an earlier build, and such a message has the same JSON.
             where StoredName.LocalOf(StoredName.Of(message).Full) == StoredName.LocalOf(full)
+                || full == $"{nameof(IActorSubscriber<>.OnEventAsync)}<{StoredName.Of(type).Full}>"
             select (handler.Method, Message: message)).ToArray();
         var exact = Array.FindAll(candidates, one => StoredName.Of(one.Message).Full == full);
         return (exact.Length > 0 ? exact : candidates) is [var only]

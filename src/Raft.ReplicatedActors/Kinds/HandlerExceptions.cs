@@ -36,7 +36,7 @@ internal static class HandlerExceptions
         var thrown = new Thrown { Type = StoredName.Of(failure.GetType()).Full };
         thrown.IsPartial = !Try(() =>
         {
-            thrown.Message = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes([.. failure.Message.Take(MaxMessageLength)]));
+            thrown.Message = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes([.. OwnMessageOf(failure).Take(MaxMessageLength)]));
             thrown.Fields.Add(FieldsOf(failure.GetType()).Select(
                 field => Write(Fields.NameOf(field), field.FieldType, field.GetValue(failure))));
             thrown.Data.Add(failure.Data.Cast<DictionaryEntry>().Select(Write));
@@ -87,8 +87,14 @@ internal static class HandlerExceptions
         return created;
     }
 
+    /// <summary>Some classes add their fields to the message, and will do so again in the copy.</summary>
+    private static string OwnMessageOf(Exception failure) =>
+        typeof(Exception).GetField("_message", Fields.Own)?.GetValue(failure) as string ?? failure.Message;
+
     private static IEnumerable<FieldInfo> FieldsOf(Type type) => Fields.Of(type)
-        .Where(field => !Fields.IsOfDotNet(field.DeclaringType!) && !Fields.IsGivenUp(field))
+        .Where(field => field.DeclaringType != typeof(Exception) && !Fields.IsGivenUp(field)
+            && (!Fields.IsOfDotNet(field.DeclaringType!)
+                || PlainTypes.IsScalar(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType)))
         .OrderBy(Fields.NameOf, StringComparer.Ordinal);
 
     /// <summary>A value other than a number, a text, a date or a truth value arrives as its text.</summary>

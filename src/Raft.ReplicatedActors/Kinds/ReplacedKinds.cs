@@ -18,22 +18,23 @@ internal sealed class ReplacedKinds(ActorCatalog catalog)
     /// <summary>Returns, for the kinds that must not begin new actors, the reasons as sentences.</summary>
     /// <param name="history">The shapes of a group.</param>
     /// <param name="isOnlyGroup">Whether it has all actors, so that a kind which it has never stored has none.</param>
-    public Dictionary<ActorKind, string> Find(ShapeHistory history, bool isOnlyGroup)
+    public Dictionary<ActorKind, HeldKind> Find(ShapeHistory history, bool isOnlyGroup)
     {
         var builds = history.All.Where(shape => shape.Stored.Role == ShapeRole.Program)
             .Select(shape => new Build(shape.Shape.Types ?? [], shape.Stored.Since)).ToArray();
         var stored = history.All.Where(shape => shape.Stored.Role == ShapeRole.State)
             .ToLookup(shape => shape.Stored.Kind, shape => shape.Stored.Since, StringComparer.Ordinal);
         string[] former = [.. stored.Select(kind => kind.Key).Union(isOnlyGroup ? [] : builds.SelectMany(one => one.Kinds.Keys))];
-        var found = new Dictionary<ActorKind, string>();
+        var found = new Dictionary<ActorKind, HeldKind>();
         foreach (var kind in catalog.Kinds.Where(kind => !kind.HasStoredName))
         {
-            var why = WhyItHasTakenAnInterface(kind, builds, former) ?? former
+            var taken = WhyItHasTakenAnInterface(kind, builds, former);
+            var why = taken ?? WhyItHasOtherKeys(kind, builds, former) ?? former
                 .Where(gone => !stored.Contains(kind.Name) && catalog.Find(gone) is null)
                 .Where(gone => !AreUnrelated(gone, stored[gone], kind.Name, builds))
                 .Select(gone => $"{gone} has no class in this build, and {kind.Name} is new. {Remedy(kind, gone)}")
                 .FirstOrDefault();
-            if (why is not null) found[kind] = why;
+            if (why is not null) found[kind] = new HeldKind(why, HasStoredActors: taken is not null);
         }
 
         return found;
@@ -63,15 +64,37 @@ internal sealed class ReplacedKinds(ActorCatalog catalog)
                 : $"Undo the change, or give {kind.Name} [StoredName(\"{kind.Name}\")] if they are to begin empty."))
         .FirstOrDefault();
 
+    /// <summary>Another type of key may spell the same key as another name.</summary>
+    private string? WhyItHasOtherKeys(ActorKind kind, Build[] builds, string[] former) => (
+        from own in Program.Shape.Types![kind.Name].Members ?? []
+        let keys = builds.Select(build => build.Kinds.GetValueOrDefault(kind.Name)?.Members?.GetValueOrDefault(own.Key))
+            .OfType<string>().ToArray()
+        where former.Contains(kind.Name) && keys.Length > 0 && !keys.Contains(own.Value)
+        select $"The actors of {own.Key} are stored under keys of the type {keys[0]}, and this build has {own.Value}. If their "
+            + $"names are spelled as that type writes them, give {kind.Name} [StoredName(\"{kind.Name}\")].")
+        .FirstOrDefault();
+
+    private static string KeyOf(Type actor) => actor.GetInterfaces()
+        .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IActor<>))
+        ?.GenericTypeArguments[0].Name ?? nameof(String);
+
     private Shape Describe()
     {
         var interfaces = catalog.Interfaces
             .Where(type => !type.IsGenericType || type.GetGenericTypeDefinition() != typeof(IActorSubscriber<>))
-            .ToLookup(catalog.KindOf, type => StoredName.Of(type).Local);
-        var kinds = catalog.Kinds.ToDictionary(
-            kind => kind.Name, kind => new ShapeType { Actors = [.. interfaces[kind].Order(StringComparer.Ordinal)] });
+            .ToLookup(catalog.KindOf, type => (Name: StoredName.Of(type).Local, Key: KeyOf(type)));
+        var kinds = catalog.Kinds.ToDictionary(kind => kind.Name, kind => new ShapeType
+        {
+            Actors = [.. interfaces[kind].Select(one => one.Name).Order(StringComparer.Ordinal)],
+            Members = new(interfaces[kind].DistinctBy(one => one.Name).ToDictionary(), StringComparer.Ordinal),
+        });
         return new Shape(Shape.Any, new(kinds, StringComparer.Ordinal));
     }
 
     private readonly record struct Build(SortedDictionary<string, ShapeType> Kinds, long Since);
 }
+
+/// <summary>A class that must not begin new actors.</summary>
+/// <param name="Why">The reason, as sentences.</param>
+/// <param name="HasStoredActors">Whether its stored actors are held too, because they would answer for other ones.</param>
+internal readonly record struct HeldKind(string Why, bool HasStoredActors);

@@ -21,13 +21,25 @@ internal sealed class StoredJson(JsonContracts contracts)
         var check = new StoredJson(JsonContracts.Of(codec));
         foreach (var type in types)
         {
-            if (!IsGenerated(type) && codec.Find(type) is null)
+            try
+            {
+                check.RequireRoot(codec, type);
+            }
+            catch (InvalidOperationException e) when (e.Message.Contains("collides", StringComparison.Ordinal))
+            {
                 throw new ActorDefinitionException(
-                    $"The codec does not know {type.Name}: add [JsonSerializable(typeof({type.Name}))].");
-
-            // An event of a derived class travels as that class.
-            if (EventWrapper.EventOf(type) is not { IsAbstract: true }) check.Require(type, type.Name);
+                    $"{type.Name} can't be stored as JSON: {e.Message} Of two properties with one name, mark one [JsonIgnore].");
+            }
         }
+    }
+
+    private void RequireRoot(JsonRaftCodec codec, Type type)
+    {
+        if (!IsGenerated(type) && codec.Find(type) is null)
+            throw new ActorDefinitionException(
+                $"The codec does not know {type.Name}: add [JsonSerializable(typeof({type.Name}))].");
+        // An event of a derived class travels as that class.
+        if (EventWrapper.EventOf(type) is not { IsAbstract: true }) Require(type, type.Name);
     }
 
     /// <summary>

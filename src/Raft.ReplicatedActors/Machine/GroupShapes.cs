@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Raft.Actors.Tables;
@@ -20,6 +21,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     /// <summary>For each kind, the number of its states and reminders that were written without a shape.</summary>
     private readonly Dictionary<string, long> _unshaped = new(StringComparer.Ordinal);
     private volatile ShapeHistory _history = ShapeHistory.Empty;
+    private volatile ImmutableHashSet<ulong> _used = [];
     private volatile Replaced? _replaced;
     private long _bytes;
 
@@ -42,7 +44,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     public Func<bool> IsOnlyGroup { get; set; } = () => true;
 
     /// <summary>The kinds that must not begin new actors, with the reasons. Thread-safe.</summary>
-    public IReadOnlyDictionary<ActorKind, string> HeldKinds
+    public IReadOnlyDictionary<ActorKind, HeldKind> HeldKinds
     {
         get
         {
@@ -55,6 +57,10 @@ internal sealed class GroupShapes(ProgramShapes program)
 
     /// <summary>Whether the kinds of this build should be recorded. Thread-safe.</summary>
     public bool LacksProgram => _history.Find(program.Kinds.Program.Id) is null && HeldKinds.Count == 0;
+
+    /// <inheritdoc cref="ShapeHistory.WhyUnsettled"/>
+    public string? WhyUnsettled(NamedShape added) =>
+        added.Stored.Role is ShapeRole.State or ShapeRole.Event ? _history.WhyUnsettled(added, _used) : null;
 
     /// <summary>Whether a kind has data that was written without a shape.</summary>
     public bool HasUnshaped(string kind) => _unshaped.ContainsKey(kind);
@@ -75,6 +81,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     {
         (_history, _bytes) = (ShapeHistory.Empty, 0);
         _uses.Clear();
+        _used = [];
         _unshaped.Clear();
         foreach (var stored in shapes) Add(stored);
     }
@@ -89,6 +96,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     {
         foreach (var (shape, uses) in totals.Under("uses of "))
             _uses[ulong.Parse(shape, NumberStyles.HexNumber, CultureInfo.InvariantCulture)] = uses;
+        _used = [.. _uses.Keys];
         foreach (var (kind, values) in totals.Under("unshaped of ")) _unshaped[kind] = values;
         OnChanged();
     }
@@ -141,8 +149,9 @@ internal sealed class GroupShapes(ProgramShapes program)
     {
         var count = CollectionsMarshal.GetValueRefOrAddDefault(counts, key, out var isKnown) += change;
         if (count == 0) counts.Remove(key);
-        else if (!isKnown) OnChanged();
+        if (key is ulong shape && (count == 0 || !isKnown)) _used = count == 0 ? _used.Remove(shape) : _used.Add(shape);
+        if (count != 0 && !isKnown) OnChanged();
     }
 
-    private sealed record Replaced(ShapeHistory History, bool IsOnlyGroup, Dictionary<ActorKind, string> Kinds);
+    private sealed record Replaced(ShapeHistory History, bool IsOnlyGroup, Dictionary<ActorKind, HeldKind> Kinds);
 }

@@ -46,6 +46,9 @@ internal sealed class Comparison
     /// <summary>The stored members that the reading type lacks, each with the name of that type.</summary>
     public IReadOnlyList<string> Unread => _unread;
 
+    /// <summary>Why a member may have been renamed, as a clause; null if the program has left no doubt.</summary>
+    public string? OpenRename { get; private set; }
+
     /// <summary>Whether the reading type has a member that the stored one lacks, at any place.</summary>
     private bool HasAdditions { get; }
 
@@ -109,7 +112,7 @@ internal sealed class Comparison
         {
             case (null, null) when Scalars.Includes(current.Name, stored.Name): break;
             case (null, null):
-                Note(place, Retyped(place, value => IsPresent(value) && !Scalars.Keeps(current.Name, value)));
+                Note(place, Retyped(place, value => IsPresent(value) && !Scalars.Keeps(current.Name, stored.Name, value)));
                 break;
             case ({ Numbers: not null } was, { Numbers: not null } now):
                 Note(place, EnumChanges.Between(was, now, place.Label, current.Name));
@@ -141,6 +144,8 @@ internal sealed class Comparison
         {
             if (Add(place, type => type.Member(name), $"{owner}.{name}") is { } member) place.Reading.Members[name] = member;
             else if (!current.HasGivenUp(name)) _removed.Add((place, name));
+            // What is computed now would overwrite what is stored.
+            if (current.Type!.Computed?.Contains(name) == true && !place.IsGuessed) _added.Add((place, name));
             if (!current.Knows(name) && !place.IsGuessed) _unread.Add($"{owner}.{name}");
             CompareTuples(place, name);
         }
@@ -172,13 +177,16 @@ internal sealed class Comparison
     {
         foreach (var (place, name) in _added.Count == 0 ? [] : _removed.Where(one => !WasServed(one.Place, one.Name)))
         {
-            var (at, added) = _added.OrderBy(one => one.Place.Reading != place.Reading).First();
+            var (at, added) = _added.OrderBy(one => (one.Name == name, one.Place.Reading != place.Reading)).First();
             var (owner, isBeside) = (place.Current.Name, at.Reading == place.Reading);
-            Note(place, new Misreading(
-                $"{owner}.{name} is gone and {(isBeside ? "" : $"{at.Current.Name}.")}{added} is new ("
-                + (isBeside ? $"if that is a rename, put [JsonPropertyName(\"{name}\")] on the new member; " : "")
-                + $"if its data is given up, put [FormerMember(\"{name}\")] on {owner})",
-                value => Has(value, name)));
+            var isComputed = _added.TrueForAll(one => one.Name == name);
+            var why = (isComputed
+                    ? $"{owner}.{name} is stored, and now computed ("
+                    : $"{owner}.{name} is gone and {(isBeside ? "" : $"{at.Current.Name}.")}{added} is new (")
+                + (isBeside && !isComputed ? $"if that is a rename, put [JsonPropertyName(\"{name}\")] on the new member; " : "")
+                + $"if its data is given up, put [FormerMember(\"{name}\")] on {owner})";
+            Note(place, new Misreading(why, value => Has(value, name)));
+            if (!place.IsGuessed) OpenRename ??= why;
         }
     }
 

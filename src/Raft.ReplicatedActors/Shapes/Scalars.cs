@@ -52,12 +52,12 @@ internal static class Scalars
         _ => false,
     };
 
-    /// <summary>Whether a type reads one value as it is.</summary>
-    public static bool Keeps(string name, JsonElement value)
+    /// <summary>Whether a type reads one value as it is. The text of bytes is only their encoding.</summary>
+    public static bool Keeps(string name, string stored, JsonElement value)
     {
         try
         {
-            if (Find(name) is not { } scalar) return false;
+            if (Find(name) is not { } scalar || name == "bytes" || stored == "bytes") return false;
             var again = JsonSerializer.SerializeToElement(value.Deserialize(scalar.Type, Lenient), scalar.Type, Lenient);
             return JsonElement.DeepEquals(again, value) || again.ToString() == value.ToString();
         }

@@ -49,6 +49,13 @@ internal sealed class ShapeBuilder
     private static bool IsRead(JsonTypeInfo json, JsonPropertyInfo property) => property.Set is not null
         || (property.Get is not null && (property.AssociatedParameter is not null || OrdinaryTypes.IsPopulated(json, property)));
 
+    /// <summary>
+    /// An ignored property gives up its data only if it has a field. Otherwise it may forward to a renamed one.
+    /// </summary>
+    private static bool IsComputed(JsonPropertyInfo property) => property.Get is not null
+        || (property.AttributeProvider is PropertyInfo member
+            && member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", Fields.Own) is null);
+
     private static bool IsSet(Type type) => type.GetInterfaces().Append(type).Any(one => one.IsGenericType
         && one.Name is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1");
 
@@ -99,7 +106,7 @@ internal sealed class ShapeBuilder
             .OrderBy(property => property.Name, StringComparer.Ordinal).ToLookup(property => IsRead(json, property));
         type.Members = Sorted(properties[true].Select(one => (one.Name, Add(one.PropertyType, one.CustomConverter))));
         type.Ignored = NamesOf(properties[false]);
-        type.Computed = NamesOf(properties[false].Where(one => one.Get is not null).ExceptBy(
+        type.Computed = NamesOf(properties[false].Where(IsComputed).ExceptBy(
             FormerMemberAttribute.Of(json.Type), one => one.Name));
         type.Required = NamesOf(properties[true].Where(one => one.IsRequired || AllFields.IsCreatedBlank(json)));
         var tuples = Sorted(properties[true].Select(one => (one.Name, Names: TupleNames.In(one.AttributeProvider as MemberInfo)!))

@@ -56,6 +56,19 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
     public IEnumerable<string> Misreadings(NamedShape stored, NamedShape reader) =>
         stored.Id == reader.Id ? [] : Compare(stored, reader).Reasons.Select(reader.Misread);
 
+    /// <summary>
+    /// Returns why nothing may be written in a new shape, as a sentence; null if it may. While a member may have been renamed,
+    /// data in the new shape would be held in turn after a rollback or a correction.
+    /// </summary>
+    public string? WhyUnsettled(NamedShape added, IReadOnlySet<ulong> inUse)
+    {
+        NamedShape[] earlier = [.. All.Where(other => other.Version == added.Version && other.IsNamedLike(added))];
+        return earlier is [.., var last] && Compare(last, added).OpenRename is { } why
+            && earlier.Any(other => inUse.Contains(other.Id) && Compare(other, added).OpenRename is not null)
+                ? added.Misread(why)
+                : null;
+    }
+
     /// <inheritdoc cref="Comparison.Unread"/>
     public IReadOnlyList<string> Unread(NamedShape stored, NamedShape reader) =>
         stored.Id == reader.Id ? [] : Compare(stored, reader).Unread;

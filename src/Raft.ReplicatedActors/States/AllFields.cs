@@ -31,7 +31,8 @@ internal static class AllFields
         }
 
         // Earlier releases store such a type if its constructor restores these fields, and would write stale values back.
-        if (!Array.TrueForAll(left, Fields.IsPrivateReadOnly)) return;
+        // And a hook may rebuild fields on top of what was read.
+        if (!Array.TrueForAll(left, Fields.IsPrivateReadOnly) && !json.Type.IsAssignableTo(typeof(IJsonOnDeserialized))) return;
         foreach (var property in added.Where(one => one.AssociatedParameter is null)) property.ShouldSerialize = OnlyIfNeeded;
     }
 
@@ -72,7 +73,7 @@ internal static class AllFields
     }
 
     private static bool CanStore(JsonTypeInfo json, FieldInfo field) =>
-        (field.IsPublic || !Fields.IsOfDotNet(field.DeclaringType!))
+        (field.IsPublic || !Fields.IsOfDotNet(field.DeclaringType!)) && !HashFields.IsComputed(field)
         && ((field.IsPublic && field.FieldType == typeof(object)) || IsData(field.FieldType, json.Options));
 
     private static JsonPropertyInfo Add(JsonTypeInfo json, FieldInfo field)
@@ -80,6 +81,9 @@ internal static class AllFields
         var member = Fields.MemberOf(field);
         var name = member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
             ?? json.Options.PropertyNamingPolicy?.ConvertName(Fields.NameOf(field)) ?? Fields.NameOf(field);
+        if (member.IsDefined(typeof(JsonPropertyNameAttribute))
+            && json.Properties.FirstOrDefault(other => other.Name == name && !IsStored(json, other)) is { } computed)
+            json.Properties.Remove(computed);
         while (json.Properties.Any(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name = $"_{name}";
         var property = PropertyOf(json, field, name);
         property.AttributeProvider = field;

@@ -13,7 +13,8 @@ namespace Raft.ReplicatedActors.States;
 /// reflection beyond. It names no values but keys, because the message goes to callers and logs.
 /// </summary>
 /// <param name="keepsIdentity">Whether an object that two paths share must stay one, as in a state.</param>
-internal sealed class Differences(bool keepsIdentity)
+/// <param name="hasOptionalFields">Whether the fields that are written only if needed were written.</param>
+internal sealed class Differences(bool keepsIdentity, bool hasOptionalFields = false)
 {
     private const string Restore =
         "Reading runs the constructor and the setters again, and fills populated members on top of their initializers: let them "
@@ -77,12 +78,8 @@ internal sealed class Differences(bool keepsIdentity)
                 ? null
                 : $"It holds a {type.Name}, which would be read as a {read.Name}: keep the collection in a property of a class "
                     + "that is not a collection.";
-        var fallback = declared?.Json.PolymorphismOptions?.UnknownDerivedTypeHandling;
-        return fallback is not (null or JsonUnknownDerivedTypeHandling.FailSerialization)
-            && !declared!.Derived.Any(derived => derived.Type == type) && type.IsAssignableTo(read)
-                ? null
-                : $"It holds a {type.Name}, which would be read as a {read.Name}: put [JsonDerivedType(typeof({type.Name}), "
-                    + $"\"{type.Name}\")] on {(declared?.Type ?? read).Name}.";
+        return $"It holds a {type.Name}, which would be read as a {read.Name}: put [JsonDerivedType(typeof({type.Name}), "
+            + $"\"{type.Name}\")] on {(declared?.Type ?? read).Name}.";
     }
 
     private static bool IsBesideElements(FieldInfo field, Type collection) =>
@@ -131,10 +128,30 @@ internal sealed class Differences(bool keepsIdentity)
                 ? null
                 : $"{path} would have another value once stored: its texts must not have half of a surrogate pair.";
         if (value is null or Typed.IActor || !Fields.AreOfOneProgram(value.GetType(), converter)) return null;
-        return new Differences(keepsIdentity: false).Find(declared: null, value, copy, path) is { } why
+        string? Compare() => new Differences(keepsIdentity: false).Find(declared: null, value, copy, path);
+        if (Compare() is null) return null;
+        FillCaches(value);
+        FillCaches(copy);
+        return Compare() is { } why
             ? $"{why.Split([": ", ". "], StringSplitOptions.None)[0].TrimEnd('.')}: {converter.Name.Split('`')[0]} must keep it, "
                 + "or mark it with [JsonIgnore] if it need not be kept."
             : null;
+    }
+
+    /// <summary>A getter may keep its result in a field, which only one of two equal objects has filled.</summary>
+    private static void FillCaches(object? value)
+    {
+        foreach (var property in value?.GetType().GetProperties().Where(one => one.GetIndexParameters().Length == 0) ?? [])
+        {
+            try
+            {
+                _ = property.GetValue(value);
+            }
+            catch (Exception e) when (e is TargetInvocationException or NotSupportedException or ArgumentException)
+            {
+                // The comparison shows whether that matters.
+            }
+        }
     }
 
     private string? OfNull(object value, ValuePath path) =>
@@ -172,8 +189,13 @@ internal sealed class Differences(bool keepsIdentity)
         foreach (var member in type?.Members ?? [])
         {
             var (own, read, at) = (member.Field!.GetValue(value), member.Field.GetValue(copy), path.Member(member.Name));
-            if ((member.Converter is { } by ? OfConverted(by, own, read, at) : Find(member.Type, own, read, at)) is { } why)
-                return why;
+            // Nothing says that a hook means to change a field that only the library has made a part of the JSON.
+            var mayChange = _mayChange;
+            _mayChange &= !AllFields.IsOptional(member.Property)
+                || (Fields.IsPrivateReadOnly(member.Field) && !hasOptionalFields);
+            var why = member.Converter is { } by ? OfConverted(by, own, read, at) : Find(member.Type, own, read, at);
+            _mayChange = mayChange;
+            if (why is not null) return why;
         }
 
         var others = type?.Unstored ?? Fields.Of(copy.GetType()).Where(field => !Fields.IsGivenUp(field));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -9,6 +10,8 @@ internal static class Fields
 {
     public const BindingFlags Own =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConcurrentDictionary<FieldInfo, bool> GivenUp = new();
 
     public static IEnumerable<FieldInfo> Of(Type type)
     {
@@ -27,9 +30,11 @@ internal static class Fields
         field.DeclaringType!.GetProperty(NameOf(field), Own) ?? (MemberInfo)field;
 
     /// <summary>Whether the program says that a field need not be kept. The handlers of an event never are.</summary>
-    public static bool IsGivenUp(FieldInfo field) => IsAlwaysIgnored(field) || field.IsDefined(typeof(NonSerializedAttribute))
+    public static bool IsGivenUp(FieldInfo field) => GivenUp.GetOrAdd(field, IsMarked);
+
+    private static bool IsMarked(FieldInfo field) => IsAlwaysIgnored(field) || field.IsDefined(typeof(NonSerializedAttribute))
         || field.IsDefined(typeof(NotStoredAttribute)) || MemberOf(field).IsDefined(typeof(NotStoredAttribute))
-        || field.DeclaringType!.GetEvent(field.Name, Own) is not null;
+        || field.DeclaringType!.GetEvent(field.Name, Own) is not null || HashFields.IsCache(field);
 
     /// <summary>Whether only the code of its own class can assign the field, and only in a constructor.</summary>
     public static bool IsPrivateReadOnly(FieldInfo field) => MemberOf(field) is FieldInfo { IsInitOnly: true, IsPublic: false };

@@ -88,6 +88,7 @@ internal sealed class JsonContracts
         json = shape?.AsPairs(options) ?? json;
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
         if (HasProperties(json)) OmittedDefaults.WriteWhereNeeded(json, Reading);
+        if (HasProperties(json)) ComputedMembers.MakeOptional(json);
         Doubts.AddTo(json, shape);
         return json;
     }

@@ -24,12 +24,16 @@ internal sealed class JsonOutput
     private readonly Utf8JsonWriter _writer;
     private bool _isInDoubt;
     private bool _hasOptionalFields;
+    private bool _omitsComputed;
 
     /// <summary>The serializer does not count the levels within a <see cref="JsonElement"/>, but reading does.</summary>
     private JsonOutput(int maxDepth) => _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { MaxDepth = maxDepth });
 
     /// <inheritdoc cref="AllFields.IsOptional"/>
     public static bool HasOptionalFields => _current is { _hasOptionalFields: true };
+
+    /// <inheritdoc cref="ComputedMembers"/>
+    public static bool OmitsComputed => _current is { _omitsComputed: true };
 
     /// <summary>The value has something that only a comparison can judge.</summary>
     public static void Doubt() => _current?._isInDoubt = true;
@@ -40,10 +44,22 @@ internal sealed class JsonOutput
 
     public static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, out bool isInDoubt)
     {
+        try
+        {
+            return Write(value, json, hasOptionalFields, omitsComputed: false, out isInDoubt);
+        }
+        catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
+        {
+            return Write(value, json, hasOptionalFields, omitsComputed: true, out isInDoubt);
+        }
+    }
+
+    private static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, bool omitsComputed, out bool isInDoubt)
+    {
         var maxDepth = JsonContracts.MaxDepthOf(json.Options);
         var (outer, output) = (_current, _idle?._writer.Options.MaxDepth == maxDepth ? _idle : new JsonOutput(maxDepth));
         (_current, _idle) = (output, null);
-        (output._hasOptionalFields, output._isInDoubt) = (hasOptionalFields, false);
+        (output._hasOptionalFields, output._omitsComputed, output._isInDoubt) = (hasOptionalFields, omitsComputed, false);
         try
         {
             JsonSerializer.Serialize(output._writer, value, json);

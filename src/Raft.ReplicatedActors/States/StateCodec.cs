@@ -59,6 +59,16 @@ internal sealed class StateCodec : IStateCodec
     }
 
     /// <inheritdoc/>
+    public void RequireWhole<T>(ReadOnlyMemory<byte> bytes, T state)
+    {
+        if (_json is { HasReferences: false } && _json.GraphOf(typeof(T)) is { MayMergeEntries: true } graph
+            && MergedEntries.Find(graph, bytes, state) is { } collection)
+            throw new ActorDefinitionException(
+                $"Entries of a {StoredName.Of(collection).Local} that are stored apart are equal in this build. Undo the change "
+                + "to their members or their comparison, or give the state a new [StateVersion] and a migration.");
+    }
+
+    /// <inheritdoc/>
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
@@ -98,11 +108,20 @@ internal sealed class StateCodec : IStateCodec
         if (!isInDoubt && !graph.MayDiffer && written.AsSpan().IndexOf(ReplacementCharacter) < 0 && !HasReference(written)
             && !(isState && Sharing.IsIn(graph, value)))
             return written;
-        var differences = new Differences(keepsIdentity: isState);
+        var differences = new Differences(keepsIdentity: isState, hasOptionalFields);
         var why = ReadBack<T>(written, out var copy) ?? differences.Find(graph.Root, value, copy, PathOf<T>(isState));
-        return (why is not null || differences.HasExcused) && graph.HasOptionalFields && !hasOptionalFields
-            ? WriteChecked(value, isState, hasOptionalFields: true)
-            : why is null || (IsAfterCommit && !isState) ? written : throw new ActorDefinitionException(why);
+        if (why is null && !differences.HasExcused) return written;
+        var isKept = why is null || (IsAfterCommit && !isState);
+        if (!graph.HasOptionalFields || hasOptionalFields) return isKept ? written : throw new ActorDefinitionException(why!);
+        try
+        {
+            return WriteChecked(value, isState, hasOptionalFields: true);
+        }
+        catch (ActorDefinitionException) when (why is null)
+        {
+            // Its hook rebuilds those fields.
+            return written;
+        }
     }
 
     private static ValuePath PathOf<T>(bool isState) => ValuePath.Root(isState ? "State" : NameOf<T>());

@@ -24,6 +24,8 @@ internal sealed class TypeGraph
         var cutsCycles = root.Json.Options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
         MayDiffer = types.Any(type => !PlainTypes.IsRestored(type) || (cutsCycles && Below(type).Contains(type))
             || (type.IsUnordered && Below(type).Any(part => Fields.Of(part.Type).Any(IsIgnoredByProgram))));
+        MayMergeEntries =
+            types.Any(type => type.IsUnordered) && !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)));
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
     }
@@ -35,6 +37,9 @@ internal sealed class TypeGraph
 
     /// <inheritdoc cref="AllFields.IsOptional"/>
     public bool HasOptionalFields { get; }
+
+    /// <summary>Whether it has a set or a dictionary, and no hook that may remove entries on purpose.</summary>
+    public bool MayMergeEntries { get; }
 
     /// <summary>Whether only a comparison shows if a value is read as it was written.</summary>
     public bool MayDiffer { get; }

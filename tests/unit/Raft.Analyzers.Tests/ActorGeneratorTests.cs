@@ -76,6 +76,10 @@ public sealed class ActorGeneratorTests
         + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
         "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Run(() => State.Add(1)); }} }}", "RAFT020: This task")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ var all = State; _ = Task.Run(() => all.Add(1)); }} }}", "RAFT020")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() {{ _ = Later(State); }} static async Task Later(List<int> all) {{ }} }}",
+        "RAFT020")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Sum(); }} }}", "RAFT020: This task is not awaited")]
     [InlineData(
         $"{Cart} {{ {Sum} public Task Add() {{ Context.Get<ICart>(\"c\").Add(); return Task.CompletedTask; }} }}",

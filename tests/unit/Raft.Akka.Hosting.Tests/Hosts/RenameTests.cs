@@ -55,7 +55,7 @@ public sealed class RenameTests : IDisposable
 
         await using (var renamed = await StartAsync(typeof(ItemSold)))
             Assert.Contains(
-                "give that [StoredName(\"Shop.Sold\")]",
+                "give that [StoredName(\"Sold\")]",
                 (await Assert.ThrowsAsync<ActorFailedException>(() => Sell(renamed, 1))).Message,
                 StringComparison.Ordinal);
 

@@ -20,6 +20,9 @@ public sealed class FailureTests
         Task<int> Add(bool fails);
 
         Task<int> Stage(bool refuses);
+
+        [Throws(typeof(ArgumentException))]
+        Task Check(int amount);
     }
 
     [Fact]
@@ -28,6 +31,14 @@ public sealed class FailureTests
         var caught = await Assert.ThrowsAsync<ShortException>(() => test.Actors.Get<IGate>("a").Withdraw(7));
 
         Assert.Equal(("7 are missing.", 7, "a"), (caught.Message, caught.Missing, caught.Data["account"]));
+    });
+
+    [Fact]
+    public void An_exception_of_dotnet_keeps_its_properties() => Host().Test(async test =>
+    {
+        var caught = await Assert.ThrowsAsync<ArgumentException>("amount", () => test.Actors.Get<IGate>("a").Check(1));
+
+        Assert.Equal(new ArgumentException("Too much.", caught.ParamName).Message, caught.Message);
     });
 
     [Fact]
@@ -53,6 +64,15 @@ public sealed class FailureTests
         await Assert.ThrowsAsync<ActorFailedException>(gate.Undeclared);
 
         Assert.Equal(3, await gate.Count(refuses: false));
+    });
+
+    [Fact]
+    public void It_also_counts_for_an_actor_that_no_command_has_created() => Host().Test(async test =>
+    {
+        var gate = test.Actors.Get<IGate>("a");
+        for (var i = 0; i < 3; i++) await Assert.ThrowsAsync<ActorRefusedException>(() => gate.Count(refuses: true));
+
+        Assert.Equal(4, await gate.Count(refuses: false));
     });
 
     [Fact]
@@ -95,6 +115,8 @@ public sealed class FailureTests
         private int _calls;
 
         public Task Withdraw(int amount) => throw new ShortException(amount) { Data = { ["account"] = Context.Name } };
+
+        public Task Check(int amount) => throw new ArgumentException("Too much.", nameof(amount));
 
         public Task Undeclared() => throw new ShortException(1);
 

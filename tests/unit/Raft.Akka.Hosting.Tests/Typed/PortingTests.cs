@@ -24,6 +24,14 @@ public sealed class PortingTests
         Task<string> Show();
     }
 
+    public interface IBasket : IActor
+    {
+        Task Add(int item);
+
+        [ReadOnly]
+        Task<string> Show();
+    }
+
     public interface IQuote : IActor
     {
         Task Open();
@@ -55,6 +63,29 @@ public sealed class PortingTests
         Assert.Equal("True +", await ann.Show());
         await test.AdvanceAsync(TimeSpan.FromSeconds(10));
         Assert.Equal("True ++", await ann.Show());
+    });
+
+    [Fact]
+    public void A_timer_without_a_period_ticks_once() => Host().Test(async test =>
+    {
+        var ann = test.Actors.Get<IProfile>("ann");
+        await ann.Tick(first: TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+
+        await test.AdvanceAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal("True +", await ann.Show());
+    });
+
+    [Fact]
+    public void A_field_that_refers_to_the_state_goes_on_doing_so_for_commands_and_queries() => Host().Test(async test =>
+    {
+        var basket = test.Actors.Get<IBasket>("a");
+        for (var item = 1; item <= 3; item++)
+        {
+            await basket.Add(item);
+
+            Assert.Equal($"{item} stored, {item} counted", await basket.Show());
+        }
     });
 
     [Fact]
@@ -116,7 +147,8 @@ public sealed class PortingTests
         });
 
     private static ActorSimulation Host(int maxActive = 100) => Simulate.Actors(actors =>
-        (actors.Add<Profile>().Add<Quote>().Add<Counter>().Groups, actors.MaxActiveActors) = (maxActive == 1 ? 1 : 2, maxActive));
+        (actors.Add<Profile>().Add<Quote>().Add<Basket>().Add<Counter>().Groups, actors.MaxActiveActors) =
+            (maxActive == 1 ? 1 : 2, maxActive));
 
     public abstract record Change;
 
@@ -155,6 +187,24 @@ public sealed class PortingTests
 
         protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
             Context.StartTimer<IQuote>("refresh", TimeSpan.FromSeconds(1), self => self.Open());
+    }
+
+    public sealed class Basket : ReplicatedActor<List<int>>, IBasket
+    {
+        [NotStored]
+        private List<int> _items = [];
+
+        [NotStored]
+        private int _count;
+
+        public async Task Add(int item) => _items.Add(item);
+
+#pragma warning disable RAFT019 // No command assigns the field.
+        public async Task<string> Show() => $"{State.Count} stored, {_count} counted";
+#pragma warning restore RAFT019
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
+            (_items, _count) = (State, State.Count);
     }
 
     private sealed class TenantFilter : IActorFilter

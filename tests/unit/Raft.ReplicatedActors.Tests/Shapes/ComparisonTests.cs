@@ -83,6 +83,19 @@ public sealed class ComparisonTests
     }
 
     [Fact]
+    public void A_stored_member_is_neither_overwritten_by_a_computed_one_nor_given_up_by_a_forwarder()
+    {
+        Assert.Contains("Points is stored, and now computed", Find<Score, Constant>(new(1)));
+        Assert.Contains("Points is gone and Credit is new", Find<Score, Forwarding>(new(1)));
+    }
+
+    [Fact]
+    public void A_text_is_not_read_as_bytes() => Assert.NotNull(Find<Box<string>, Box<byte[]>>(new("abcd")));
+
+    [Fact]
+    public void A_field_takes_the_name_that_the_error_advises_from_a_computed_property() => AssertSafe<Score, Clamped>();
+
+    [Fact]
     public void The_elements_of_a_tuple_must_keep_their_places() =>
         Assert.Contains("Yes", Find<Votes, SwappedVotes>(new((3, 1))));
 
@@ -208,6 +221,27 @@ public sealed class ComparisonTests
     }
 
     public sealed record Bare;
+
+    public sealed record Constant
+    {
+        public int Points => 7;
+    }
+
+    public sealed record Forwarding(int Credit)
+    {
+        [JsonIgnore]
+        public int Points => Credit;
+    }
+
+    public sealed class Clamped
+    {
+        [JsonPropertyName("Points")]
+        private int _points;
+
+        public int Points => Math.Max(0, _points);
+
+        public void Add() => _points++;
+    }
 
     [FormerMember("Points")]
     public sealed record Acknowledged(string Name);

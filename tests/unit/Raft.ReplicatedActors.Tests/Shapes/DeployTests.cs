@@ -33,7 +33,7 @@ public sealed class DeployTests : IDisposable
         Assert.StartsWith(Renamed, Assert.Throws<ActorFailedException>(() => _group.Show<RenamedCustomer>()).Message);
         Assert.StartsWith(Renamed, Assert.Throws<ActorFailedException>(() => _group.Gain<RenamedCustomer>(5)).Message);
         Assert.StartsWith(Renamed, Assert.Throws<ActorFailedException>(() => _group.Tell<RenamedCustomer>(new Ignore())).Message);
-        Assert.Equal(5, _group.Gain<RenamedCustomer>(5, "bob"));
+        Assert.Equal("0 Free", _group.Show<RenamedCustomer>("bob"));
 
         _group.Deploy<FirstCustomer>();
         Assert.Equal("100 Free", _group.Show<FirstCustomer>());
@@ -75,6 +75,18 @@ public sealed class DeployTests : IDisposable
 
         Assert.Empty(_group.Bank.Warnings);
         Assert.Equal("0 Free", _group.Show<RenamedCustomer>());
+    }
+
+    [Fact]
+    public void While_a_rename_is_open_no_actor_is_stored_in_a_shape_that_a_rollback_would_hold()
+    {
+        _group.Gain<FirstCustomer>(100);
+        _group.Deploy<RenamedCustomer>();
+
+        Assert.Throws<ActorFailedException>(() => _group.Gain<RenamedCustomer>(1, "bob"));
+
+        _group.Deploy<FirstCustomer>();
+        Assert.Equal(1, _group.Gain<FirstCustomer>(1, "bob"));
     }
 
     [Fact]

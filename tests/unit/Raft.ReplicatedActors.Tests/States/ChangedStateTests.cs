@@ -146,7 +146,50 @@ public sealed partial class ChangedStateTests
     }
 
     [Fact]
-    public void A_getter_that_throws_is_named() => Json.Refuses(One(new Peeking()), "State.Value.Top can't be", "[JsonIgnore]");
+    public void A_computed_property_that_throws_is_left_out()
+    {
+        Assert.Empty(Json.Copy(new Peeking()).Items);
+        Assert.Equal(
+            """{"Items":[7],"Top":7}""", Encoding.UTF8.GetString(Json.Codec.Write(new Peeking { Items = new([7]) }).Span));
+    }
+
+    [Fact]
+    public void Stored_entries_that_a_later_build_finds_equal_are_not_merged()
+    {
+        Merges<Dictionary<Trimmed, int>>("""[{"Key":{"Name":"a","Size":1},"Value":1},{"Key":{"Name":"a","Size":2},"Value":2}]""");
+        Merges<List<HashSet<Trimmed>>>("""[[],[{"Name":"a"},{"Name":" a"}]]""");
+
+        static void Merges<T>(string stored)
+        {
+            var bytes = Encoding.UTF8.GetBytes(stored);
+            Assert.Throws<ActorDefinitionException>(() => Json.Codec.RequireWhole(bytes, Json.Codec.ReadState<T>(bytes, out _)));
+        }
+    }
+
+    [Fact]
+    public void A_hash_code_is_never_stored()
+    {
+        var members = new HashSet<Hashed> { new("ann") };
+
+        Assert.Equal("""[{"Id":"ann"}]""", Encoding.UTF8.GetString(Json.Codec.Write(members).Span));
+    }
+
+    [Fact]
+    public void A_field_that_a_hook_rebuilds_is_not_stored_too()
+    {
+        var totalled = new Totalled();
+        totalled.Add(5);
+
+        Assert.Equal(10, Json.Copy(Json.Copy(totalled)).Add(5));
+    }
+
+    [Fact]
+    public void A_class_that_would_fall_back_to_its_base_is_refused() =>
+        Json.Refuses(One<Falling>(new Fallen(1)), "It holds a Fallen");
+
+    [Fact]
+    public void Options_need_no_resolver() =>
+        Assert.Equal(1, new Storage(new JsonSerializerOptions(JsonSerializerDefaults.Web)).Copy(One(1)).Value);
 
     [Fact]
     public void A_state_that_is_too_deep_to_read_is_not_stored()
@@ -326,6 +369,38 @@ public sealed partial class ChangedStateTests
     {
         public string? Title { get; set; }
     }
+
+    internal sealed class Hashed(string id)
+    {
+        private int? _hash;
+
+        public string Id { get; } = id;
+
+        public override bool Equals(object? obj) => (obj as Hashed)?.Id == Id;
+
+        public override int GetHashCode() => _hash ??= Id.GetHashCode(StringComparison.Ordinal);
+    }
+
+    internal sealed class Totalled : IJsonOnDeserialized
+    {
+        private int _total;
+
+        public List<int> Items { get; set; } = [];
+
+        public int Add(int item)
+        {
+            Items.Add(item);
+            return _total += item;
+        }
+
+        public void OnDeserialized() => _total += Items.Sum();
+    }
+
+    [JsonPolymorphic(UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
+    [JsonDerivedType(typeof(Falling), "falling")]
+    internal record Falling;
+
+    internal sealed record Fallen(int Number) : Falling;
 
     internal sealed class Peeking
     {

@@ -26,7 +26,10 @@ internal sealed class Storage(JsonSerializerOptions options)
     public T Copy<T>(T state)
     {
         StoredJson.Require(Plain, [typeof(T)]);
-        return Codec.ReadState<T>(Codec.WriteState(state, unknown: null), out _);
+        var bytes = Codec.WriteState(state, unknown: null);
+        var copy = Codec.ReadState<T>(bytes, out _);
+        Codec.RequireWhole(bytes, copy);
+        return copy;
     }
 
     public void Refuses<T>(T state, params string[] parts)

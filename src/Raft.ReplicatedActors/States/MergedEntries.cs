@@ -1,0 +1,71 @@
+using System.Text.Json;
+
+namespace Raft.ReplicatedActors.States;
+
+/// <summary>
+/// Finds entries of a set or a dictionary that have become one as they were read. No shape shows that: a later build may compare
+/// the same members in another way.
+/// </summary>
+internal sealed class MergedEntries
+{
+    /// <summary>For each type of collection, how many more entries its JSON has than its objects. The order may differ.</summary>
+    private readonly Dictionary<StoredType, long> _lost = [];
+
+    /// <summary>Returns a type of collection that has lost entries; null if there is none.</summary>
+    public static Type? Find(TypeGraph graph, ReadOnlyMemory<byte> stored, object? read)
+    {
+        using var json = JsonDocument.Parse(stored, new() { MaxDepth = JsonContracts.MaxDepthOf(graph.Contract.Options) });
+        var counts = new MergedEntries();
+        counts.Add(graph.Root, json.RootElement);
+        counts.Subtract(graph.Root, read);
+        return counts._lost.FirstOrDefault(one => one.Value > 0).Key?.Type;
+    }
+
+    private static StoredType ClassOf(StoredType declared, JsonElement value) =>
+        declared.Json.PolymorphismOptions is { } classes && value.ValueKind == JsonValueKind.Object
+        && value.TryGetProperty(classes.TypeDiscriminatorPropertyName, out var id)
+        && classes.DerivedTypes.FirstOrDefault(one => $"{one.TypeDiscriminator}" == id.ToString()).DerivedType is { } derived
+            ? Array.Find(declared.Derived, one => one.Type == derived) ?? declared
+            : declared;
+
+    private void Add(StoredType declared, JsonElement value)
+    {
+        var type = ClassOf(declared, value);
+        if (type.Converter is not null || value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return;
+        if (type.Element is { } element)
+        {
+            var items = value.ValueKind == JsonValueKind.Array
+                ? value.EnumerateArray()
+                : value.EnumerateObject().Select(entry => entry.Value);
+            foreach (var item in items)
+            {
+                Count(type, 1);
+                Add(element, item);
+            }
+        }
+
+        foreach (var member in value.ValueKind == JsonValueKind.Object ? type.Members : [])
+        {
+            if (member.Type is { } held && value.TryGetProperty(member.Property.Name, out var part)) Add(held, part);
+        }
+    }
+
+    private void Subtract(StoredType declared, object? value)
+    {
+        if (value is null || declared.Converter is not null) return;
+        var type = declared.Of(value);
+        foreach (var (_, item) in type.Element is null ? [] : type.ElementsOf(value))
+        {
+            Count(type, -1);
+            Subtract(type.Element!, item);
+        }
+
+        foreach (var member in type.Members.Where(member => member.Type is not null))
+            Subtract(member.Type!, member.ValueIn(value));
+    }
+
+    private void Count(StoredType collection, int change)
+    {
+        if (collection.IsUnordered) _lost[collection] = _lost.GetValueOrDefault(collection) + change;
+    }
+}
