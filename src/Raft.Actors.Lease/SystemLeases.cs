@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
 using Raft.Actors.Configuration;
+using Raft.Actors.Dispatching;
 using Raft.Actors.Lease.Holding;
 
 namespace Raft.Actors.Lease;
@@ -24,7 +25,7 @@ internal sealed class SystemLeases : IExtension
     }
 
 #pragma warning disable RS0030 // A holder must learn of its loss although the scheduler is behind, or has stopped.
-    public static TimeProvider Time => TimeProvider.System;
+    public static TimeProvider Time => SpareTime.Instance;
 #pragma warning restore RS0030
 
     public ConcurrentQueue<ProtectedActors> Singletons { get; } = [];

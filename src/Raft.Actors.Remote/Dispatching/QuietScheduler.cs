@@ -28,7 +28,7 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
     /// <summary>Called by Akka.NET.</summary>
     public QuietScheduler(Config config, ILoggingAdapter log)
-        : this(config, log, TimeProvider.System)
+        : this(config, log, SpareTime.Instance)
     {
     }
 

@@ -48,7 +48,7 @@ internal sealed class TcpConnection : AssociationHandle
         _refusals = Refusals.Of(transport.System);
         _onClosed = onClosed;
         ReadHandlerSource.Task.ContinueWith(
-            registered => _ = ReadAsync(registered.Result, first),
+            registered => BeginReading(registered.Result, first, kind),
             CancellationToken.None,
             TaskContinuationOptions.OnlyOnRanToCompletion,
             TaskScheduler.Default);
@@ -88,7 +88,20 @@ internal sealed class TcpConnection : AssociationHandle
         }
     }
 
-    private async Task ReadAsync(IHandleEventListener listener, byte[]? first)
+    /// <summary>
+    /// An asynchronous read ends in the thread pool, which the application may keep busy. So a connection to a node has a thread
+    /// that blocks. Clients can be many, and no election waits for them.
+    /// </summary>
+    private void BeginReading(IHandleEventListener listener, byte[]? first, PeerKind kind)
+    {
+        if (kind == PeerKind.Node) SpareThreads.Start("raft-connection", () => _ = ReadAsync(listener, first, blocks: true));
+        else _ = ReadAsync(listener, first, blocks: false);
+    }
+
+    private ValueTask<int> ReceiveAsync(bool blocks) =>
+        blocks ? new(_wire.Stream.Read(_received)) : _wire.Stream.ReadAsync(_received);
+
+    private async Task ReadAsync(IHandleEventListener listener, byte[]? first, bool blocks)
     {
         var onFrame = (byte[] frame) => OnFrame(listener, frame);
         var onReceived = (int count) => _frames.Read(_received.AsSpan(0, count), onFrame);
@@ -96,7 +109,7 @@ internal sealed class TcpConnection : AssociationHandle
         try
         {
             if (first is not null) onFrame(first);
-            while (await _wire.Stream.ReadAsync(_received).ConfigureAwait(false) is > 0 and var count && HasItsAddress)
+            while (await ReceiveAsync(blocks).ConfigureAwait(false) is > 0 and var count && HasItsAddress)
                 RunBatch.Run(onReceived, count);
         }
         catch (Exception e) when (Wire.IsBroken(e))

@@ -47,9 +47,7 @@ internal sealed class RunBatch
         }
     }
 
-    /// <summary>Runs work on a thread of the pool, with a batch of its own.</summary>
-#pragma warning disable RS0030 // Only the dispatchers of a real process call this.
+    /// <summary>Runs work on another thread, with a batch of its own.</summary>
     public static void Queue(IRunnable run) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static run => Run(static run => run.Run(), run), run, preferLocal: false);
-#pragma warning restore RS0030
+        SpareThreads.Queue(static run => Run(static run => run.Run(), (IRunnable)run!), run);
 }

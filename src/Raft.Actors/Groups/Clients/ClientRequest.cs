@@ -50,6 +50,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     public Task<ClientReply> Reply => _reply.Task;
 
+    /// <summary>Called on the client's turn once <see cref="Reply"/> has ended; null for nothing.</summary>
+    public Action? OnEnded { get; set; }
+
     /// <summary>The id of the current attempt, assigned by the client's actor; 0 before the first.</summary>
     public long Id { get; set; }
 
@@ -144,9 +147,15 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
         : Session is { } session ? new SessionCommand(session.Id, Sequence, session.Acknowledged)
         : null;
 
-    public void Succeed(ClientReply reply) => _reply.TrySetResult(reply);
+    public void Succeed(ClientReply reply)
+    {
+        if (_reply.TrySetResult(reply)) OnEnded?.Invoke();
+    }
 
-    public void Fail(RaftClientException exception) => _reply.TrySetException(exception);
+    public void Fail(RaftClientException exception)
+    {
+        if (_reply.TrySetException(exception)) OnEnded?.Invoke();
+    }
 
     /// <summary>
     /// Fails the request. The outcome of a command that a node may have accepted is unknown, and one with a key may have been

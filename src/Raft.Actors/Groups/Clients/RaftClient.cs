@@ -129,10 +129,11 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
         using var span = Spans.Request(request.Kind == RequestKind.Query ? "raft.query" : "raft.propose");
         request.TraceFrom(span);
         ObjectDisposedException.ThrowIf(_isDisposed || _system.WhenTerminated.IsCompleted, this);
+        var reply = UrgentRequests.ReplyTo(request);
         _actor.Tell(request, ActorRefs.NoSender);
         try
         {
-            return read(await request.Reply.WaitAsync(cancellationToken).ConfigureAwait(false));
+            return read(await reply.WaitAsync(cancellationToken).ConfigureAwait(false));
         }
         catch (Exception e)
         {

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
+using Raft.Actors.Dispatching;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
@@ -29,7 +30,7 @@ public sealed class KeyValueClient(IRaftClient client)
     public LockClient Locks => field ??= new LockClient(client);
 
     /// <summary>Leases that are kept alive, and locks and elections with a handle.</summary>
-    public Coordinator Coordinator => field ??= new Coordinator(AsCoordinationStore());
+    public Coordinator Coordinator => field ??= new Coordinator(AsCoordinationStore(), SpareTime.Instance);
 
     /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
     public ICoordinationStore AsCoordinationStore() => new GroupCoordination(Leases, Locks);

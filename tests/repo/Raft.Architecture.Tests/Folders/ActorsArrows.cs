@@ -78,7 +78,7 @@ internal static class ActorsArrows
         ]),
 
         // Groups
-        ("Clients", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes"]),
+        ("Clients", [.. Pure, "Dispatching", "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes"]),
         ("Monitoring", [.. Pure, "Configuration", "Serialization", "Telemetry", "Nodes"]),
         ("Backups", [.. Pure, "Configuration", "Serialization", "Runtime", "Nodes"]),
         ("Groups",
@@ -88,7 +88,11 @@ internal static class ActorsArrows
         ]),
 
         // Services
-        ("KeyValue", ["Protocol", "Configuration", "Telemetry", "Watching", "StateMachines", "Tables", "Execution", "Clients"]),
+        ("KeyValue",
+        [
+            "Protocol", "Dispatching", "Configuration", "Telemetry", "Watching", "StateMachines", "Tables", "Execution",
+            "Clients",
+        ]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
         [

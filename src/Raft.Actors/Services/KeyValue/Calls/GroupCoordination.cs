@@ -6,29 +6,29 @@ namespace Raft.Actors.Clients.KeyValue;
 internal sealed class GroupCoordination(LeaseClient leases, LockClient locks) : ICoordinationStore
 {
     public Task<long> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        leases.GrantAsync(timeToLive, idempotencyKey: null, cancellationToken);
+        UrgentRequests.RunAsync(() => leases.GrantAsync(timeToLive, idempotencyKey: null, cancellationToken));
 
     public Task<TimeSpan?> KeepAliveAsync(long lease, CancellationToken cancellationToken = default) =>
-        leases.KeepAliveAsync(lease, cancellationToken);
+        UrgentRequests.RunAsync(() => leases.KeepAliveAsync(lease, cancellationToken));
 
     public Task<bool> RevokeLeaseAsync(long lease, CancellationToken cancellationToken = default) =>
-        leases.RevokeAsync(lease, idempotencyKey: null, cancellationToken);
+        UrgentRequests.RunAsync(() => leases.RevokeAsync(lease, idempotencyKey: null, cancellationToken));
 
     public Task<LockState> EnqueueAsync(
         string name, long lease, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
-        locks.EnqueueAsync(name, lease, value, cancellationToken);
+        UrgentRequests.RunAsync(() => locks.EnqueueAsync(name, lease, value, cancellationToken));
 
     public Task<LockState> WaitForLockAsync(
         string name, long lease, TimeSpan wait, CancellationToken cancellationToken = default) =>
-        locks.WaitAsync(name, lease, wait, cancellationToken);
+        UrgentRequests.RunAsync(() => locks.WaitAsync(name, lease, wait, cancellationToken));
 
     public Task<bool> ProclaimAsync(
         string name, long lease, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
-        locks.ProclaimAsync(name, lease, value, idempotencyKey: null, cancellationToken);
+        UrgentRequests.RunAsync(() => locks.ProclaimAsync(name, lease, value, idempotencyKey: null, cancellationToken));
 
     public Task<LockContender?> WaitForHolderAsync(
         string name, long revision, TimeSpan wait, CancellationToken cancellationToken = default) =>
-        locks.WaitForHolderAsync(name, revision, wait, cancellationToken);
+        UrgentRequests.RunAsync(() => locks.WaitForHolderAsync(name, revision, wait, cancellationToken));
 
     public bool IsTransient(Exception failure) =>
         failure is RaftUnavailableException or OverloadedException or OutcomeUnknownException { IsFinal: false };
