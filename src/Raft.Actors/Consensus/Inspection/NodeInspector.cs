@@ -22,6 +22,9 @@ internal sealed class NodeInspector(
 
     public bool IsHibernating => election.IsSuspended || state.Current.IsHibernating();
 
+    /// <summary>Returns why a sole node waits for the further members that its settings name; null if it does not.</summary>
+    public required Func<string?> WhyGrowthWaits { get; init; }
+
     public NodeStatus Status() => machine.Integrity.AddTo(StatusOfRaft());
 
     private NodeStatus StatusOfRaft() => new(
@@ -78,6 +81,7 @@ internal sealed class NodeInspector(
         state.Members.AwaitsReadmission ? "it has lost journal data"
         : !state.Members.MayCampaign(state.CommitIndex) ? "it has no vote"
         : machine.IsLost ? "it has lost its state"
+        : WhyGrowthWaits() is { } why ? why
         : !node.Settings.Attached.MayCampaign(state.Cluster)
             ? "its process waits to learn whether a recovery has replaced its cluster"
         : journal.IsStalled ? node.Settings.WhyReadOnly() ?? "its disk is stalled"

@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reconfiguration;
 using Raft.Actors.Runtime;
 using Raft.Actors.State;
 
@@ -28,12 +29,15 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
         RequireOwn($"cluster {own}, but raft.cluster-id is {configured}", advice);
     }
 
-    /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
+    /// <summary>
+    /// The settings name the first members. Once the log has changed them, only the log counts. A sole node can grow.
+    /// </summary>
     public void RequireFirstMembers()
     {
         var members = state.Members;
         var named = settings.Members.Select(m => m.Id).ToArray();
-        if (named.Length > 0 && !members.Current.IsChanged && !members.Voters.ToHashSet().SetEquals(named))
+        if (named.Length > 0 && !members.Current.IsChanged && !members.Voters.ToHashSet().SetEquals(named)
+            && !FirstGrowth.IsDueFor(settings, members))
             RequireOwn(
                 $"a cluster of {string.Join(", ", members.Voters)}, but raft.members names {string.Join(", ", named)}",
                 $"{Advice}. To keep the data under other members, start it as before, and restore its backup for them");

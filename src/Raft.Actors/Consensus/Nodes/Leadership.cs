@@ -52,7 +52,8 @@ internal sealed class Leadership
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate);
-        Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector, machine.Features);
+        Changes =
+            new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector, machine.Features, handlers.Growth);
         node.Telemetry.Limits.Add(this, () =>
             [.. proposals.ReadLimits(), Changes.Limit, new(LimitNames.PendingReads, Reads.Count, node.Settings.MaxPendingReads)]);
     }

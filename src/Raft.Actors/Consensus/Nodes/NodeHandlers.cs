@@ -57,7 +57,11 @@ internal sealed class NodeHandlers
         Lender = new StateLender(node, state, journal, send, Snapshots, _snapshotRequests);
         Queries = new QueryIntake(node, machine);
         Hibernation = new NodeHibernation(node, state, journal, send, election, Snapshots, Transfer);
-        Inspector = new NodeInspector(node, state, journal, machine, election, Snapshots, Reader, Transfer, Signed);
+        Growth = new FirstGrowth(node, state);
+        Inspector = new NodeInspector(node, state, journal, machine, election, Snapshots, Reader, Transfer, Signed)
+        {
+            WhyGrowthWaits = () => Growth.WhyWaits,
+        };
         Membership = new OwnMembership(node, state, send, roles);
         Bootstrap = new Bootstrapper(node, state, journal, send, roles, Readmission, shared.Bootstraps);
         Names = new NameConflicts(node, state, send);
@@ -104,6 +108,8 @@ internal sealed class NodeHandlers
 
     public OwnMembership Membership { get; }
 
+    public FirstGrowth Growth { get; }
+
     public Bootstrapper Bootstrap { get; }
 
     public NameConflicts Names { get; }
@@ -131,7 +137,7 @@ internal sealed class NodeHandlers
             case StateLent lent: Borrower.OnStateLent(lent); return true;
             case SnapshotReceived reply: Lender.OnReceived(reply); return true;
             case RaftRpc or BootstrapDropped or WakeUp or Decided or AppendLeaderCommand: return true;
-            case BootstrapMessage bootstrap: Bootstrap.AnswerAsMember(bootstrap); return true;
+            case BootstrapMessage bootstrap: OnBootstrapMessage(bootstrap); return true;
             case LeaseLeadership: Parts.Context.Answer(LeadershipLease.None); return true;
             case TakeEffects: Parts.Context.Answer(new DueEffects([], NextIn: null)); return true;
             case GetStatus: Parts.Context.Sender.Tell(Inspector.Status()); return true;
@@ -162,8 +168,15 @@ internal sealed class NodeHandlers
         Parts.Send.WhenDurable(asker, Inspector.Status());
     }
 
+    private void OnBootstrapMessage(BootstrapMessage message)
+    {
+        if (message is BootstrapPresence presence) Growth.OnPresence(presence);
+        Bootstrap.AnswerAsMember(message);
+    }
+
     private void OnClusterExists(ClusterExists exists)
     {
+        Growth.OnClusterExists(exists);
         Membership.OnClusterExists(exists);
         Names.OnClusterExists(exists);
     }

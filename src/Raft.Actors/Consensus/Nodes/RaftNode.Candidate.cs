@@ -25,6 +25,11 @@ internal sealed partial class RaftNode
             if (!_members.Current.IsVoter(Id) || _members.IsToldRemoved || _members.AwaitsReadmission)
                 _handlers.Membership.AnnouncePresence();
         }
+        else if (_handlers.Growth.HoldsBack())
+        {
+            WaitForLeader(why: null);
+            _handlers.Membership.AnnouncePresence();
+        }
         else if (_machine.IsLost || !_settings.Attached.MayCampaign(Cluster)) WaitForLeader(why: null);
         else if (!_settings.IsPreVoteOn) BecomeCandidate();
         else if (_journal.IsStalled) WaitForLeader(Role == RaftRole.Follower ? null : "its disk is stalled");

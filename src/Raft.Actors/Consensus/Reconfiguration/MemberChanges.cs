@@ -15,7 +15,7 @@ namespace Raft.Actors.Reconfiguration;
 /// </summary>
 internal sealed class MemberChanges(
     NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, LeaderTransfer transfer, NodeInspector inspector,
-    FeatureSet features)
+    FeatureSet features, FirstGrowth growth)
 {
     /// <summary>How long the leader remembers a node that waits to be added, in election timeouts.</summary>
     private const int NonMemberTimeouts = 10;
@@ -81,6 +81,7 @@ internal sealed class MemberChanges(
         var members = state.Members.Current;
         if (members.IsJoint && leader.NeedsFormerVoters(node.Now)) return;
         if (members.IsJoint) Append(MembersPlan.Leave(members));
+        else if (growth.IsDue) Append(growth.Members());
         else if (!members.IsVoter(node.Id)) transfer.HandOver();
         else if (leader.FirstCaughtUp(members.Learners, node.Now) is { } learner && !IsOlderThanVoters(learner.Node)
             && MembersPlan.Promote(members, learner) is var next && leader.HasQuorum(next, node.Now))
