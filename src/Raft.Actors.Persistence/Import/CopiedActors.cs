@@ -72,6 +72,9 @@ internal sealed class CopiedActor(string id, GroupClient group)
     /// <summary>Its highest sequence number.</summary>
     public long Highest { get; set; }
 
+    /// <summary>What the check has read of it; null once it has been compared.</summary>
+    public ActorSurvey? Survey { get; set; }
+
     /// <summary>The position of its last event among all that the query has listed.</summary>
     public long LastListed { get; set; }
 

@@ -28,7 +28,10 @@ internal sealed class EventCopy(SourcePlugins source, CopiedActors actors, Store
             var (id, numbers) = (actor.Id, listed[actor.Id].Select(envelope => envelope.SequenceNr));
             var last = numbers.Max();
             if (last <= actor.Highest) return;
-            var replay = await source.ReplayAsync(id, actor.Highest + 1, last, page.Length + 1).ConfigureAwait(false);
+            var surveyed = actor.Survey?.Complete(listed[id].Where(one => one.SequenceNr > actor.Highest), actor.Highest);
+            var replay = surveyed is not null
+                ? new Replay(surveyed, last)
+                : await source.ReplayAsync(id, actor.Highest + 1, last, page.Length + 1).ConfigureAwait(false);
             if (replay.Events.Select(e => e.SequenceNr).Except(numbers).Any()) unlisted = id;
             if (replay.Highest < last)
                 throw new InvalidOperationException($"The query lists event {last} of {id}, which {source.Name} lacks.");

@@ -12,13 +12,14 @@ internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups, I
 {
     private const long Megabyte = 1_000_000;
 
-    /// <summary>The records of an actor, its summary and their places in tables, without the two copies of its id.</summary>
-    private const int BytesPerActor = 400;
+    /// <summary>The records of an actor, its survey and summary, and their places in tables, without its id.</summary>
+    private const int BytesPerActor = 600;
 
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
     private readonly long[] _needed = new long[groups.Count];
     private (int Count, long Bytes) _actors;
+    private long _kept;
 
     /// <summary>The size of all that is to be copied, in megabytes.</summary>
     public long Megabytes => RoundedUp(_needed.Sum());
@@ -40,6 +41,9 @@ internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups, I
                 $"This process has too little memory to import more than {_actors.Count - 1} actors. Give it more, and run the "
                 + "import again.");
     }
+
+    /// <summary>Takes memory that only makes the import faster, up to half of what the actors leave. Thread-safe.</summary>
+    public bool TryKeep(long bytes) => Interlocked.Add(ref _kept, bytes) <= (limits.MemoryBytes - _actors.Bytes) / 2;
 
     /// <summary>Checks the quota of each member that answers, and the free space of this process's disk.</summary>
     /// <exception cref="InvalidOperationException">There is no room.</exception>

@@ -8,10 +8,8 @@ using Raft.Actors.Persistence.Clients;
 namespace Raft.Actors.Persistence.Import;
 
 /// <summary>The steps of one run of an import (docs/design/persistence.md).</summary>
-internal sealed class ImportRun
+internal sealed class ImportRun : IDisposable
 {
-    private const int EventsPerLogLine = 100_000;
-
     /// <summary>The time between two looks at the source while its service is being stopped.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -26,7 +24,9 @@ internal sealed class ImportRun
     private readonly EventCopy _events;
     private readonly SnapshotCopy _snapshots;
     private readonly ActorComparison _comparison;
-    private Offset _offset = Offset.NoOffset();
+    private readonly ImportProgress _progress;
+    private readonly QueryPosition _position = new();
+    private long _expected;
     private bool _isLive;
 
     public ImportRun(
@@ -38,6 +38,7 @@ internal sealed class ImportRun
         _actors = new CopiedActors(PersistenceGroups.Of(system), source, token);
         (_events, _snapshots) = (new EventCopy(source, _actors, _forms, token), new SnapshotCopy(source, _forms, token));
         _comparison = new ActorComparison(source, _events, _snapshots, token);
+        _progress = new ImportProgress(system.Scheduler, _log);
     }
 
     /// <summary>The number of events that this run has copied.</summary>
@@ -45,31 +46,15 @@ internal sealed class ImportRun
 
     private CopiedActor? Behind => _actors.All.FirstOrDefault(actor => !actor.IsCompared);
 
-    /// <summary>Reads all that is not copied yet, and writes nothing. An actor's last tags stand for all of them.</summary>
-    /// <exception cref="InvalidOperationException">There is no room, or something can't be copied.</exception>
+    public void Dispose() => _progress.Dispose();
+
+    /// <inheritdoc cref="ImportCheck.RunAsync"/>
     public async Task CheckAsync(IEnumerable<string> ids)
     {
-        var tags = new Dictionary<string, string[]?>(StringComparer.Ordinal);
         var room = new ImportRoom(_system, PersistenceGroups.Of(_system), _limits);
-        void Meet(string id, string[]? last)
-        {
-            if (tags.TryAdd(id, last)) room.RequireMemoryFor(id);
-            else tags[id] = last;
-        }
-
-        foreach (var id in ids) Meet(id, last: null);
-        await foreach (var page in PagesAfter(Offset.NoOffset()).ConfigureAwait(false))
-        {
-            foreach (var envelope in page) Meet(envelope.PersistenceId, envelope.Tags);
-        }
-
-        await _actors.ForEachAsync(tags.Keys, async actor =>
-        {
-            await foreach (var stored in _source.ReadAsync(actor.Id, actor.Highest, long.MaxValue).ConfigureAwait(false))
-                room.Add(_forms.AppendOf(actor.Id, stored, tags[actor.Id], timestamp: 0));
-            room.Add(actor.Id, await _snapshots.MeasureAsync(actor).ConfigureAwait(false));
-        }).ConfigureAwait(false);
-        await room.RequireAsync(_token).ConfigureAwait(false);
+        var check = new ImportCheck(_source, _forms, _snapshots, room, _progress);
+        await check.RunAsync(ids, PagesAfter(Offset.NoOffset()), _actors, _token).ConfigureAwait(false);
+        _expected = check.Events;
         _log.Info("The import has {Megabytes} MB of {Actors} actors to copy", room.Megabytes, _actors.All.Count());
     }
 
@@ -104,18 +89,16 @@ internal sealed class ImportRun
     /// <summary>Completes the copy of a source that no longer changes.</summary>
     public async Task FinishAsync(IEnumerable<ActorSummary> summaries)
     {
-        await CopyEventsAsync().ConfigureAwait(false);
+        await (_isLive ? CopyEventsAsync() : RoundAsync()).ConfigureAwait(false);
         await CompareAsync([.. summaries]).ConfigureAwait(false);
-        if (_isLive && await CopyEventsAsync().ConfigureAwait(false) > 0)
+        if ((_isLive || Behind is null) && await CopyEventsAsync().ConfigureAwait(false) > 0)
             throw new InvalidOperationException(
                 $"{_source.Name} still gets events. Stop all that writes to it, and run the import again.");
-        if (_isLive && Behind is not null)
+        while (Behind is { } actor)
         {
-            _offset = Offset.NoOffset();
+            if (!_isLive || !_position.TryStepBack()) throw _source.Unlisted(actor.Id);
             await RoundAsync().ConfigureAwait(false);
         }
-
-        if (Behind is { } actor) throw _source.Unlisted(actor.Id);
     }
 
     /// <summary>
@@ -124,13 +107,24 @@ internal sealed class ImportRun
     /// </summary>
     private async Task CompareAsync(ActorSummary[] summaries)
     {
-        string[] first = [.. _actors.Differing(summaries).Union(_actors.Recent(_limits.RecentActors))];
+        string[] first = [.. (_isLive ? _actors.Differing(summaries) : []).Union(_actors.Recent(_limits.RecentActors))];
         _log.Info("The import has copied {Events} events, and has {Actors} actors to compare", Copied, first.Length);
-        await _actors.ForEachAsync(first, _comparison.UpdateAsync).ConfigureAwait(false);
+        await CompareEachAsync(first, _comparison.UpdateAsync).ConfigureAwait(false);
         if (_actors.Contradicted(summaries) is not { } wrong) return;
         _log.Warning("The summary of {Actor} differs from {Journal}, so the import compares all actors", wrong, _source.Name);
-        await _actors.ForEachAsync(_actors.All.Select(actor => actor.Id).Except(first), _comparison.UpdateAsync)
+        await CompareEachAsync([.. _actors.All.Select(actor => actor.Id).Except(first)], _comparison.UpdateAsync)
             .ConfigureAwait(false);
+    }
+
+    private async Task CompareEachAsync(string[] ids, Func<CopiedActor, Task> compare)
+    {
+        _progress.Begin("compared", ids.Length, "actors");
+        await _actors.ForEachAsync(ids, async actor =>
+        {
+            await compare(actor).ConfigureAwait(false);
+            _progress.Add(1);
+        }).ConfigureAwait(false);
+        _progress.End();
     }
 
     /// <returns>The number of events that were copied.</returns>
@@ -138,22 +132,19 @@ internal sealed class ImportRun
     {
         var copied = await CopyEventsAsync().ConfigureAwait(false);
         var changed = _actors.All.Where(actor => !actor.IsCompared).Select(actor => actor.Id);
-        await _actors.ForEachAsync(changed, _comparison.UpdateAsync).ConfigureAwait(false);
+        await CompareEachAsync([.. changed], _comparison.UpdateFromSurveyAsync).ConfigureAwait(false);
         return copied;
     }
 
-    /// <summary>
-    /// Copies the events after the last that was listed. A query of a running service can pass an event whose transaction is
-    /// still open, and lists it when it begins again.
-    /// </summary>
+    /// <summary>Copies the events after the last that was listed.</summary>
     /// <returns>The number of events that were copied.</returns>
     private async Task<long> CopyEventsAsync()
     {
-        var (first, atLastGap) = (Copied, -1L);
+        var first = Copied;
+        _progress.Begin("copied", _expected - first, first == 0 ? "events" : "further events");
         while (await CopyUntilGapAsync().ConfigureAwait(false) is { } unlisted)
         {
-            if (!_isLive || Copied == atLastGap) throw _source.Unlisted(unlisted);
-            (_offset, atLastGap) = (Offset.NoOffset(), Copied);
+            if (!_isLive || !_position.TryStepBack()) throw _source.Unlisted(unlisted);
         }
 
         return Copied - first;
@@ -162,22 +153,23 @@ internal sealed class ImportRun
     /// <returns>The id of an actor with an event that the query has left out; null at the end of the query.</returns>
     private async Task<string?> CopyUntilGapAsync()
     {
-        await foreach (var envelopes in PagesAfter(_offset).ConfigureAwait(false))
+        await foreach (var page in PagesAfter(_position.Offset).ConfigureAwait(false))
         {
-            var (page, lines) = (envelopes.ToArray(), Copied / EventsPerLogLine);
+            var before = Copied;
             if (await _events.CopyAsync(page).ConfigureAwait(false) is { } unlisted) return unlisted;
-            _offset = page[^1].Offset;
-            if (Copied / EventsPerLogLine > lines) _log.Info("The import has copied {Events} events", Copied);
+            _position.Advance(page[^1].Offset);
+            if (Copied > before) _position.ResetStep();
+            _progress.Add(Copied - before);
         }
 
         return null;
     }
 
-    private async IAsyncEnumerable<IEnumerable<EventEnvelope>> PagesAfter(Offset offset)
+    private async IAsyncEnumerable<EventEnvelope[]> PagesAfter(Offset offset)
     {
         _token.ThrowIfCancellationRequested();
         var pages = _query.CurrentAllEvents(offset).Grouped(SourcePlugins.EventsAtOnce)
             .RunAsAsyncEnumerable(_system.Materializer());
-        await foreach (var page in pages.WithCancellation(_token).ConfigureAwait(false)) yield return page;
+        await foreach (var page in pages.WithCancellation(_token).ConfigureAwait(false)) yield return [.. page];
     }
 }

@@ -54,12 +54,14 @@ public sealed class RaftPersistenceImport
     {
         if (Journal == PersistenceGroups.Journal)
             throw new InvalidOperationException($"{Journal} is the Raft journal itself. Name the former journal.");
-        var reader = SourceSystem.Start(system, Journal);
+        var query = new SourceQuery(system, Events, Journal);
+        var reader = SourceSystem.Start(system, Journal, query);
         try
         {
             var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
-            var events = await UnadaptedAsync(system, reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
-            var run = new ImportRun((ExtendedActorSystem)system, source, events, AllowSerialization, Limits, cancellationToken);
+            var events = await query.OpenAsync(reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
+            using var run = new ImportRun(
+                (ExtendedActorSystem)system, source, events, AllowSerialization, Limits, cancellationToken);
             await run.CheckAsync(PersistenceIds).ConfigureAwait(false);
             await run.FinishAsync(Cutover is null ? [] : await run.CatchUpAsync(Cutover).ConfigureAwait(false))
                 .ConfigureAwait(false);
@@ -69,28 +71,5 @@ public sealed class RaftPersistenceImport
         {
             await reader.Terminate().ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Adapters can hide events from a query, so then the same read journal is opened without them.</summary>
-    private async Task<ICurrentAllEventsQuery> UnadaptedAsync(ActorSystem system, ActorSystem reader, SourcePlugins source)
-    {
-        const string Queries = "akka.persistence.query.journal";
-        var config = system.Settings.Config;
-        if (config.GetConfig($"{Journal}.event-adapter-bindings")?.AsEnumerable().Any() != true) return Events;
-        var plugin = config.GetConfig(Queries).AsEnumerable().Select(section => $"{Queries}.{section.Key}").FirstOrDefault(id =>
-            config.GetString($"{id}.write-plugin") == Journal && system.ReadJournalFor<ICurrentAllEventsQuery>(id) == Events);
-        if (plugin is null)
-            throw new InvalidOperationException(
-                $"{Journal} has event adapters, which may hide events from its query. Give them only to the Raft journal.");
-
-        // A second instance of a journal in memory is empty, and so would be its query.
-        var first = Events.CurrentAllEvents(Offset.NoOffset()).Take(1).RunWith(Sink.Seq<EventEnvelope>(), system.Materializer());
-        foreach (var listed in await first.ConfigureAwait(false))
-        {
-            if ((await source.ReplayAsync(listed.PersistenceId, 1, 1, max: 1).ConfigureAwait(false)).Highest == 0)
-                throw new InvalidOperationException($"The query lists events of {listed.PersistenceId}, which {Journal} lacks.");
-        }
-
-        return reader.ReadJournalFor<ICurrentAllEventsQuery>(plugin);
     }
 }

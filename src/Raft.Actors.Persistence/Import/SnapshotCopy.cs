@@ -8,17 +8,19 @@ namespace Raft.Actors.Persistence.Import;
 /// <summary>Gives an actor the newest snapshot of the source as its only one. Thread-safe.</summary>
 internal sealed class SnapshotCopy(SourcePlugins source, StoredForms forms, CancellationToken token)
 {
-    /// <summary>Returns about the bytes that <see cref="UpdateAsync"/> would add.</summary>
-    public async Task<long> MeasureAsync(CopiedActor actor)
+    /// <summary>Returns about the bytes that <see cref="UpdateAsync"/> would add; null if the source has no snapshot.</summary>
+    public async Task<long?> MeasureAsync(CopiedActor actor)
     {
-        if (await WantedAsync(actor).ConfigureAwait(false) is not { } wanted) return 0;
+        if (await WantedAsync(actor).ConfigureAwait(false) is not { } wanted) return null;
         return await PresentAsync(actor, wanted).ConfigureAwait(false) is null ? wanted.CalculateSize() : 0;
     }
 
-    public async Task UpdateAsync(CopiedActor actor)
+    /// <param name="actor">The actor.</param>
+    /// <param name="isKnownAbsent">Whether the source is known to have no snapshot of it.</param>
+    public async Task UpdateAsync(CopiedActor actor, bool isKnownAbsent = false)
     {
         if (!source.HasSnapshots) return;
-        var wanted = await WantedAsync(actor).ConfigureAwait(false);
+        var wanted = isKnownAbsent ? null : await WantedAsync(actor).ConfigureAwait(false);
         var hash = wanted is null ? 0 : XxHash3.HashToUInt64(wanted.ToByteArray()) | 1;
         if (hash == actor.Snapshot) return;
         var present = await PresentAsync(actor, wanted).ConfigureAwait(false);

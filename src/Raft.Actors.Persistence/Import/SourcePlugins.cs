@@ -50,12 +50,12 @@ internal sealed class SourcePlugins
     }
 
     /// <summary>Reads the events of an actor, a page at a time.</summary>
-    public async IAsyncEnumerable<IPersistentRepresentation> ReadAsync(string persistenceId, long after, long to)
+    public async IAsyncEnumerable<Replay> PagesAsync(string persistenceId, long after, long to)
     {
         while (after < to && await ReplayAsync(persistenceId, after + 1, to, EventsAtOnce).ConfigureAwait(false)
             is { Events: [.., var last] } page)
         {
-            foreach (var stored in page.Events) yield return stored;
+            yield return page;
             (after, to) = (Math.Max(after + 1, last.SequenceNr), Math.Min(to, page.Highest));
         }
     }

@@ -29,14 +29,14 @@ internal static class SourceSystem
         }
         """;
 
-    public static ActorSystem Start(ActorSystem application, string journal)
+    public static ActorSystem Start(ActorSystem application, string journal, SourceQuery query)
     {
         var config = application.Settings.Config;
         var unchanged = HoconText.Quoted(typeof(Unchanged).AssemblyQualifiedName!);
         var adapters = (config.GetConfig($"{journal}.event-adapters") ?? Config.Empty).AsEnumerable()
             .Select(adapter => $"{journal}.event-adapters.{HoconText.Quoted(adapter.Key)} = {unchanged}");
         var own = ConfigurationFactory.ParseString(
-            string.Join('\n', [Alone, $"{journal}.replay-filter.mode = off", .. adapters]));
+            string.Join('\n', [Alone, $"{journal}.replay-filter.mode = off", query.Settings, .. adapters]));
         var known = KnownSerializers.Of(application).Where(one => one.Serializer is not PersistenceSnapshotSerializer);
         var serializers = SerializationSetup.Create(system =>
             [.. known.Select(one => SerializerDetails.Create(one.Alias, new AsStored(system, one.Serializer), one.UseFor))]);

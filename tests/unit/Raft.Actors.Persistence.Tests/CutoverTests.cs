@@ -60,6 +60,20 @@ public sealed class CutoverTests : IDisposable
     }
 
     [Fact]
+    public async Task The_import_does_not_wait_for_deleted_events_as_the_applications_query_would()
+    {
+        var patient = ConfigurationFactory.ParseString($"{FormerSql.Query}.journal-sequence-retrieval.query-delay = 1h");
+        await using var service = await Service.StartAsync(_folder, groups: 1, hocon: patient.WithFallback(OnSqlite(_folder)));
+        var actor = Former(service, "a");
+        await actor.WriteAsync(1, "one", "two", "three");
+        await actor.DeleteAsync(2);
+
+        await ImportAsync(service, QueryOf(service), () => SummarizeAsync(OnSqlite(_folder))).WaitAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Equal("three | 3, ", await CopyOfAsync(service, "a"));
+    }
+
+    [Fact]
     public async Task An_actor_whose_copy_matches_its_summary_is_not_read_again()
     {
         await using var service = await StartAsync();

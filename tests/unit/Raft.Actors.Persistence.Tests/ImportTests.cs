@@ -117,7 +117,7 @@ public sealed class ImportTests : IDisposable
         async Task<string> RefusalAsync() =>
             (await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)))).Message;
 
-        Assert.Contains("but the quota of n1 leaves room for 33 MB. Enlarge its disk", await RefusalAsync());
+        Assert.Contains("but the quota of n1 leaves room for 22 MB. Enlarge its disk", await RefusalAsync());
 
         disk.Resize(megabytes: 512);
         disk.Fill(leaving: 30_000_000);
@@ -134,7 +134,7 @@ public sealed class ImportTests : IDisposable
         await Former(service, "a").WriteAsync(1, "one");
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => ImportAsync(service, QueryOf(service), ImportLimits.Default with { MemoryBytes = 1000 }));
+            () => ImportAsync(service, QueryOf(service), ImportLimits.Default with { MemoryBytes = 1400 }));
 
         Assert.Contains("too little memory to import more than 2 actors", refusal.Message);
         Assert.Equal("| 0", await new Probe(service) { Id = "a" }.ReplayAsync());
