@@ -20,8 +20,6 @@ namespace Raft.Actors.AspNetCore;
 /// <summary>Maps the HTTP API, the dashboard and the health endpoints of Raft groups.</summary>
 public static class RaftEndpointExtensions
 {
-    private const string HowToList = "list the name in RaftEndpointOptions.Hosts";
-
     /// <summary>
     /// Maps the API of a Raft group below <c>PATTERN/api</c>, and its dashboard at the pattern. The endpoints need no other
     /// middleware: they answer failures with problem details (RFC 9457) and reject requests from other sites' web pages.
@@ -59,9 +57,10 @@ public static class RaftEndpointExtensions
                 "MapRaft finds no replicated actors: call builder.Services.AddReplicatedActors() before builder.Build().");
 
         var group = endpoints.MapGroup(pattern)
-            .WithOriginGuard(new OriginGuard([.. options.Hosts], HowToList))
+            .WithOriginGuard(new OriginGuard([.. options.Hosts], $"list the name in {options.Names.Hosts}"))
             .WithKnownProblems();
         var api = group.MapGroup(DashboardPage.StandardApi);
+        options.Logins?.Map(group.MapGroup(DashboardPage.StandardApi), api);
         if (options.LoopbackOnly) OperatorAccess.RequireLoopback(api);
         var routes = new RaftRoutes
         {
@@ -78,7 +77,8 @@ public static class RaftEndpointExtensions
         else if (options.Token is { } token) OperatorAccess.RequireToken(api, token);
         routes.Map(api);
         if (options.Diagnostics)
-            new OperatorRoutes(routes.Choice, SettingNames.OfService, routes.Actors).Map(routes.OfAnyGroup(api));
+            new OperatorRoutes(routes.Choice, options.Names, routes.Actors) { OfHost = options.Findings }
+                .Map(routes.OfAnyGroup(api));
         if (options.AllowChanges)
             new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption) { Authorize = TokenGuard.AuthorizeReceipt }
                 .Map(routes.OfAnyGroup(api));

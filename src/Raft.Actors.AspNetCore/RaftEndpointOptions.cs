@@ -1,5 +1,7 @@
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Configuration;
+using Raft.Actors.Doctor;
 
 namespace Raft.Actors.AspNetCore;
 
@@ -62,7 +64,7 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether the API answers only requests from this machine; others get 403. Off by default. It recognises a proxy on this
-    /// machine only by headers such as <c>X-Forwarded-For</c>, so behind one, set <see cref="Token"/> instead.
+    /// machine only by signs such as <c>X-Forwarded-For</c> or HTTP/1.0, so behind one, set <see cref="Token"/> instead.
     /// </summary>
     public bool LoopbackOnly { get; set; }
 
@@ -102,4 +104,13 @@ public sealed class RaftEndpointOptions
     /// a name of its own (DNS rebinding). Empty by default.
     /// </summary>
     public IList<string> Hosts { get; } = [];
+
+    /// <summary>What messages call the settings.</summary>
+    internal SettingNames Names { get; set; } = SettingNames.OfService;
+
+    /// <summary>What the doctor says about the host, besides its own findings.</summary>
+    internal IReadOnlyList<Finding> Findings { get; set; } = [];
+
+    /// <summary>The login links that stand for <see cref="Token"/>; null for none.</summary>
+    internal ServiceLogins? Logins { get; set; }
 }

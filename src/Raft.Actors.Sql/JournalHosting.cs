@@ -33,7 +33,7 @@ internal static class JournalHosting
     private static INodeJournal Open(
         ActorSystem system, string? folder, FileStream? held, Func<ActorSystem, JournalHost, INodeJournal> open)
     {
-        var log = Logging.GetLogger(system, "Journal");
+        var log = new BusLogging(system.EventStream, "Journal", typeof(JournalHosting), system.Settings.LogFormatter);
         var host = new JournalHost { Info = text => log.Info("{0}", text), Warn = text => log.Warning("{0}", text) };
         FileStream? locked = null;
         INodeJournal? journal = null;

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
+using Raft.Hosting.Settings;
 
 namespace Raft.Hosting;
 
@@ -28,6 +29,20 @@ internal static class ForgottenData
             throw new RaftConfigurationException(
                 $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
                 + $"{Path.GetFileName(other)}; or to begin empty, choose another Raft:Data.");
+    }
+
+    /// <summary>A sole node grows into a cluster only under its own name. Members with other names would begin empty.</summary>
+    /// <exception cref="RaftConfigurationException">The only journal is that of a sole node, which the members lack.</exception>
+    public static void RequireFirstNode(ServiceSettings settings)
+    {
+        const string First = ServiceSettings.FirstNode;
+        if (settings.Members.Count > 0 && settings.Members.All(member => member.Id.Value != First)
+            && Directory.Exists(settings.Data)
+            && Directory.EnumerateDirectories(settings.Data).Where(HasSqliteJournal).Select(Path.GetFileName)
+                .ToArray() is [First])
+            throw new RaftConfigurationException(
+                $"{settings.Data} has the journal of {First}, which Raft:Members does not name. To keep its data, call one "
+                + $"member {First}; or to begin empty, choose another Raft:Data.");
     }
 
     /// <summary>Returns a sentence if the journal has no group of the actors, but a set that the program lacks.</summary>

@@ -20,18 +20,18 @@ public sealed class RaftBuilder
     private const string LocksGroup = "locks";
 
     private readonly IServiceCollection _services;
-    private readonly ServiceSettings _settings;
+    private readonly bool _isClient;
     private readonly ReplicatedActorsOptions _actors = new() { StartTimeout = TimeSpan.FromMinutes(1) };
     private readonly List<Action<AkkaConfigurationBuilder>> _parts = [];
 
     internal RaftBuilder(IServiceCollection services, ServiceSettings settings, string application)
     {
-        (_services, _settings) = (services, settings);
+        (_services, _isClient) = (services, settings.IsClient);
         if (!settings.IsClient && Find(application) is { } assembly) _actors.AddFrom(assembly);
     }
 
-    /// <summary>The name of the actors' groups; null if this process hosts none.</summary>
-    internal string? ActorsName => _actors.HasActors && !_settings.IsClient ? _settings.ActorsName : null;
+    /// <summary>The group that is a key-value store; null if there is none.</summary>
+    internal string? Store { get; private set; }
 
     /// <summary>
     /// Sets the options of the actors, which are added already; or adds those that are generic. The section <c>Raft:Actors</c>
@@ -84,31 +84,39 @@ public sealed class RaftBuilder
     {
         _services.AddSingleton(services => new KeyValueClient(services.GetRequiredKeyedService<IRaftClient>(LocksGroup)));
         _services.AddSingleton(services => services.GetRequiredService<KeyValueClient>().Coordinator);
-        _settings.Api.Store = LocksGroup;
+        Store = LocksGroup;
         return Add(nameof(AddLocks), akka => akka.WithRaft(LocksGroup, group => group.StateMachine = () => new KeyValueStore()));
     }
 
-    /// <exception cref="RaftConfigurationException">There is nothing to host, or a setting is wrong.</exception>
-    internal void Complete()
+    /// <summary>Returns the name of the actors' groups; null if this process hosts none.</summary>
+    internal string? ActorsNameIn(ServiceSettings settings) => _actors.HasActors && !_isClient ? settings.ActorsName : null;
+
+    /// <exception cref="RaftConfigurationException">A setting needs what the program does not host.</exception>
+    internal void Require(ServiceSettings settings)
     {
-        _settings.ApplyTo(_actors);
-        if (_settings.Api is { IssueTokens: true } and ({ Store: null } or { Token: null }))
+        if (settings.Api.IssueTokens && (Store is null || !settings.Api.HasToken))
             throw new RaftConfigurationException(
                 "Raft:Api:IssueTokens needs AddLocks, whose store keeps the tokens, and a Raft:Api:Token that creates them.");
-        if (_actors.HasActors || _settings.IsClient) _services.AddReplicatedActors();
+    }
+
+    /// <exception cref="RaftConfigurationException">There is nothing to host.</exception>
+    internal void Complete()
+    {
+        if (_actors.HasActors || _isClient) _services.AddReplicatedActors();
         else if (_parts.Count == 0)
             throw new RaftConfigurationException(
                 "UseRaft finds nothing to host: derive a class from ReplicatedActor<TState>, or call AddStateMachine, "
                 + "AddGroups, AddPersistence, AddLease or AddLocks. A process that only calls actors sets Raft:Contacts.");
-        if (!_settings.IsClient) _services.AddRaftGroups();
+        if (!_isClient) _services.AddRaftGroups();
     }
 
-    internal void AddTo(AkkaConfigurationBuilder akka)
+    internal void AddTo(AkkaConfigurationBuilder akka, ServiceSettings settings)
     {
-        if (_settings.IsClient)
-            akka.WithReplicatedActorsClient(_settings.ActorsName, client =>
-                (client.Contacts, client.Address, client.Codec) = (_settings.Contacts, _settings.Address, _actors.Codec));
-        else if (_actors.HasActors) akka.WithReplicatedActors(_settings.ActorsName, _actors);
+        settings.ApplyTo(_actors);
+        if (_isClient)
+            akka.WithReplicatedActorsClient(settings.ActorsName, client =>
+                (client.Contacts, client.Address, client.Codec) = (settings.Contacts, settings.Address, _actors.Codec));
+        else if (_actors.HasActors) akka.WithReplicatedActors(settings.ActorsName, _actors);
         foreach (var add in _parts) add(akka);
     }
 
@@ -119,7 +127,7 @@ public sealed class RaftBuilder
 
     private RaftBuilder Add(string method, Action<AkkaConfigurationBuilder> part)
     {
-        if (_settings.IsClient)
+        if (_isClient)
             throw new RaftConfigurationException(
                 $"With Raft:Contacts the process is a client of actors, so it can't call {method}.");
         _parts.Add(part);

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
@@ -28,7 +30,7 @@ public static class RaftHostExtensions
     /// <code>builder.UseRaft(raft =&gt; raft.AddStateMachine&lt;Tickets&gt;("tickets").AddLocks());</code>
     /// </example>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
-    /// <param name="builder">The application's builder, whose configuration is complete.</param>
+    /// <param name="builder">The application's builder. The settings are read again when it builds the host.</param>
     /// <param name="configure">Adds more than the actors, or sets their options; null for neither.</param>
     /// <exception cref="RaftConfigurationException">
     /// A setting is unknown or wrong, or there is nothing to host. If nobody catches it, the process prints only its sentence,
@@ -48,26 +50,48 @@ public static class RaftHostExtensions
     public static IHostBuilder UseRaft(this IHostBuilder builder, Action<RaftBuilder>? configure = null) =>
         builder.ConfigureServices((host, services) => Add(services, host.Configuration, host.HostingEnvironment, configure));
 
+    /// <summary>
+    /// Makes the application under test a sole node with an empty folder of its own, which is deleted with the host. So tests
+    /// share no data, and can run in parallel.
+    /// </summary>
+    /// <example>
+    /// <code>factory.WithWebHostBuilder(host =&gt; host.UseTemporaryRaftNode())</code>
+    /// </example>
+    /// <param name="builder">The builder of a <c>WebApplicationFactory</c>, for an application that calls <c>UseRaft</c>.</param>
+    public static IWebHostBuilder UseTemporaryRaftNode(this IWebHostBuilder builder) =>
+        builder.ConfigureServices(services => services.TryAddSingleton<TemporaryNode>());
+
     private static void Add(
         IServiceCollection services, IConfiguration configuration, IHostEnvironment environment, Action<RaftBuilder>? configure)
     {
         StartFailures.ReportBriefly();
         if (services.Any(service => service.ServiceType == typeof(ServiceSettings)))
             throw new RaftConfigurationException("UseRaft is called twice; call it once.");
-        var settings = ServiceSettings.Read(configuration, environment.ContentRootPath);
+        StraySettings.RequireWholeLists(Environment.GetCommandLineArgs());
+        // An application with an ActorSystem of its own may read these variables itself.
+        if (ServiceSystem.AkkaOf(services) is null) StraySettings.RequireNoVariables(configuration);
+        var root = environment.ContentRootPath;
+        var settings = ServiceSettings.Read(configuration, root, isComplete: false);
         if (settings.IssueTo is not null && !settings.HasName && ServiceSystem.AkkaOf(services) is not null)
             throw new RaftConfigurationException("Certificates contain the name that AddAkka gets; give it as Raft:Name too.");
-        if (settings.IssueTo is { } folder) CertificateIssue.RunAndExit(settings, folder);
+        if (settings.IssueTo is { } folder) CertificateIssue.RunAndExit(ServiceSettings.Read(configuration, root), folder);
         ServicePreloading.Begin(settings);
         var raft = new RaftBuilder(services, settings, environment.ApplicationName);
         configure?.Invoke(raft);
         raft.Complete();
-        ServiceSystem.AddTo(services.AddSingleton(settings), settings, raft);
-        WebSetup.AddTo(services, settings, raft.ActorsName);
+        services.AddSingleton(settings).AddSingleton(provider => new BuiltSettings(provider, settings, root));
+        ServiceSystem.AddTo(services, settings.Name, raft);
+        WebSetup.AddTo(services, raft);
+        RaftLogger.KeepFormerLevels(services);
         services.ConfigureOpenTelemetryMeterProvider(metrics => metrics.AddMeter(RaftTelemetry.Name));
         services.ConfigureOpenTelemetryTracerProvider(traces => traces.AddSource(RaftTelemetry.Name));
-        if (settings.DrainTime > TimeSpan.Zero)
-            services.PostConfigure<HostOptions>(host => host.ShutdownTimeout = AtLeast(host, settings.DrainTime + StopMargin));
+        // A host reads its options when it is built, so that is also when a wrong setting is refused.
+        services.AddOptions<HostOptions>().PostConfigure<BuiltSettings>((host, built) =>
+        {
+            raft.Require(built.Value);
+            var drain = built.Value.DrainTime;
+            if (drain > TimeSpan.Zero) host.ShutdownTimeout = AtLeast(host, drain + StopMargin);
+        });
     }
 
     private static TimeSpan AtLeast(HostOptions host, TimeSpan time) =>

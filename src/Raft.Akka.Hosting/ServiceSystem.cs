@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
@@ -20,27 +21,31 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";
 
-    private bool _isConfigured;
-
     /// <param name="services">The application's services.</param>
-    /// <param name="settings">The service's settings.</param>
-    /// <param name="raft">What it replicates.</param>
-    public static void AddTo(IServiceCollection services, ServiceSettings settings, RaftBuilder raft)
+    /// <param name="name">The name of an ActorSystem that exists only for Raft.</param>
+    /// <param name="raft">What the service replicates.</param>
+    public static void AddTo(IServiceCollection services, string name, RaftBuilder raft)
     {
-        var present = AkkaOf(services);
-        var system = new ServiceSystem(settings, isOwn: present is null);
+        var (present, isConfigured) = (AkkaOf(services), false);
+        AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
+        {
+            isConfigured = true;
+            RaftLogger.AddTo(akka, provider);
+            return new ServiceSystem(BuiltSettings.Of(provider), isOwn: present is null).Configure(akka, raft);
+        }
+
         if (present is null)
         {
-            services.AddAkka(settings.Name, akka =>
-                system.Configure(akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()), raft));
+            services.AddAkka(name, (akka, provider) =>
+                Configure(akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()), provider));
         }
         else
         {
             services[services.IndexOf(present)] = ServiceDescriptor.Singleton(provider =>
-                system.Configure((AkkaConfigurationBuilder)present.ImplementationFactory!(provider), raft));
+                Configure((AkkaConfigurationBuilder)present.ImplementationFactory!(provider), provider));
         }
 
-        services.AddHostedService(provider => new EarlyStart(provider, system, raft.ActorsName));
+        services.AddHostedService(provider => new EarlyStart(provider, () => isConfigured, raft));
     }
 
     /// <summary>Returns what <c>AddAkka</c> has registered; null if the application has no ActorSystem.</summary>
@@ -49,13 +54,12 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
 
     private AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, RaftBuilder raft)
     {
-        _isConfigured = true;
         var given = akka.Configuration.GetOrElse(Config.Empty);
         var node = settings.NodeIn(given);
         akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
         if (settings.Discovery is { } name) akka.WithRaftDiscovery(name);
         if (!settings.IsClient) AddJournal(akka, given, node.Id);
-        raft.AddTo(akka);
+        raft.AddTo(akka, settings);
 
         // Once its loggers have stopped, Akka writes to the standard output, which in a console client belongs to the user.
         if (isOwn && settings.IsClient) akka.AddHocon("akka.stdout-loglevel = off", HoconAddMode.Prepend);
@@ -76,6 +80,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
                 + "that, or move the data with a backup and a restore, and delete the folder.");
         if (hasOwn) return;
         if (node is not null) ForgottenData.CheckFolder(settings.Data, node, settings.IsSoleIn(given));
+        if (node is not null) ForgottenData.RequireFirstNode(settings);
         if (settings.Postgres is { } database) akka.WithPostgresJournal(database, journal => journal.Folder = folder);
         else if (folder is null) akka.WithSqliteJournalOfReplica(settings.Data);
         else akka.WithSqliteJournal(folder);
@@ -98,13 +103,19 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     /// <summary>Akka.Hosting would log a folder that can't be used several times, so it is opened before that starts.</summary>
     private sealed class EarlyStart : IHostedService
     {
-        public EarlyStart(IServiceProvider provider, ServiceSystem system, string? actors)
+        public EarlyStart(IServiceProvider provider, Func<bool> isConfigured, RaftBuilder raft)
         {
             _ = provider.GetRequiredService<AkkaConfigurationBuilder>();
-            if (!system._isConfigured)
+            if (!isConfigured())
                 throw new RaftConfigurationException("AddAkka has replaced the ActorSystem of UseRaft. Call AddAkka first.");
             var started = provider.GetRequiredService<ActorSystem>();
-            if (JournalSetup.JournalOf(started) is not { } journal || actors is null) return;
+            var settings = BuiltSettings.Of(provider);
+            var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category);
+            foreach (var warning in settings.Warnings) log.Doubtful(warning);
+            var journal = JournalSetup.JournalOf(started);
+            PrivateFolder.Mark(JournalSetup.FolderOf(started));
+            PrivateFolder.Mark(settings.OwnCertificates);
+            if (journal is null || raft.ActorsNameIn(settings) is not { } actors) return;
             if (ForgottenData.WhyActorsAreOverlooked(started, journal, actors) is not { } why) return;
 
             // The journal is closed in order, and its folder is free for the next start.

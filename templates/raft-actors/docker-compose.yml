@@ -18,7 +18,7 @@ services:
       Raft__Placement: "true"
       # How long a replica that stops may take to hand its data over. Keep stop_grace_period 30 s above it.
       Raft__DrainOnStop: 90s
-      # Without it, the dashboard and the API below /raft answer nobody outside the container.
+      # Without it, the service creates a token in /data/operator/token.
       Raft__Api__Token: ${OPERATOR_TOKEN:-}
     # Each replica gets a free port: docker compose port node 8080
     ports: ["127.0.0.1::8080"]

@@ -6,7 +6,7 @@ x-node: &node
     ca: {condition: service_completed_successfully}
   environment:
     Raft__Members: &members n1=n1:4053,n2=n2:4053,n3=n3:4053
-    # Without it, the dashboard and the API below /raft answer nobody outside the container.
+    # Without it, the service creates a token in /data/operator/token.
     Raft__Api__Token: ${OPERATOR_TOKEN:-}
 
 services:

@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Answers;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -11,20 +12,21 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>Keeps strangers from the API of a service. The files of the dashboard have no data, and show its login.</summary>
 internal static class OperatorAccess
 {
-    /// <summary>What proxies add. The middleware for forwarded headers renames them to <c>X-Original-For</c>.</summary>
-    private static readonly string[] ProxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Original-For", "X-Real-IP", "Via"];
+    /// <summary>Parts of the names of headers that proxies add. Their middleware renames some to <c>X-Original-…</c>.</summary>
+    private static readonly string[] ProxyHeaders =
+    [
+        "Forwarded", "X-Original-", "Real-IP", "Client-IP", "Connecting-IP", "Proxy", "X-Envoy-", "X-ARR-", "X-Amzn-", "X-Azure-",
+    ];
 
     /// <summary>Refuses all requests that don't come from this machine.</summary>
     public static void RequireLoopback(RouteGroupBuilder api) => Require(api, context =>
     {
-        if (context.Connection.RemoteIpAddress is { } peer && IPAddress.IsLoopback(peer)
-            && !ProxyHeaders.Any(context.Request.Headers.ContainsKey))
-            return;
+        if (context.Connection.RemoteIpAddress is { } peer && IPAddress.IsLoopback(peer) && !IsPassedOn(context.Request)) return;
         throw new RequestProblemException(
             StatusCodes.Status403Forbidden,
             "Forbidden",
             "This API answers only on the loopback address, and no proxy. For other callers, the service must require a token "
-            + "instead (Raft:Api:Token with UseRaft, otherwise RaftEndpointOptions.Token).");
+            + "instead (Raft:Api:CreateToken or Raft:Api:Token with UseRaft, otherwise RaftEndpointOptions.Token).");
     });
 
     /// <summary>Refuses all requests without the token, and maps the route by which the dashboard logs in.</summary>
@@ -38,6 +40,16 @@ internal static class OperatorAccess
         });
         api.MapGet("/whoami", () => RaftJson.Answer(new CallerAnswer("operator", "admin"))).ExcludeFromDescription();
     }
+
+    /// <summary>
+    /// A proxy that adds no header still shows: nginx speaks HTTP/1.0, and a browser names the page that it has under the
+    /// proxy's address.
+    /// </summary>
+    private static bool IsPassedOn(HttpRequest request) => HttpProtocol.IsHttp10(request.Protocol)
+        || request.Headers.ContainsKey(HeaderNames.Via)
+        || request.Headers.Keys.Any(name => ProxyHeaders.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase)))
+        || request.Headers.Origin.Concat(request.Headers.Referer).Any(page => !Uri.TryCreate(page, UriKind.Absolute, out var url)
+            || !(url.IsLoopback || url.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase)));
 
     /// <summary>Hashes have one length, so their comparison does not reveal that of the token.</summary>
     private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));

@@ -17,6 +17,9 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="inspector">Returns the inspector of the service's replicated actors; null to leave them out.</param>
 internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func<ActorInspector>? inspector = null)
 {
+    /// <summary>What the host has found out about itself.</summary>
+    public IReadOnlyList<Finding> OfHost { get; init; } = [];
+
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/actors", ActorsAsync).Produces<ActorsAnswer>().Documented(OperatorDocument.Actors);
@@ -54,7 +57,8 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
             ? []
             : await ActorFindings.GatherAsync(inspector().GetOverviewAsync, cancellationToken).ConfigureAwait(false);
         var (facts, findings) = await ofGroups.ConfigureAwait(false);
-        return RaftJson.Answer(DoctorAnswer.Of(facts, [.. findings.Concat(ofActors).OrderByDescending(one => one.Severity)]));
+        Finding[] all = [.. findings, .. ofActors, .. OfHost];
+        return RaftJson.Answer(DoctorAnswer.Of(facts, [.. all.OrderByDescending(one => one.Severity)]));
     }
 
     private async Task<(ClusterFacts, IReadOnlyList<Finding>)> DiagnoseAsync(IRaftGroup one, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ internal static class JournalJoining
         if (settings.Recovery is not { } recovery || recovery.Node != settings.NodeId) return settings;
         if (journal.TryBeginRecovery(recovery.Cluster)) return settings;
         if (loss is not null)
-            Logging.GetLogger(system, "Journal").Warning(
+            Logging.GetLogger(system, typeof(JournalJoining)).Warning(
                 "{Node} does not repeat the recovery of group {Group}, because its journal has lost events since. If the node "
                 + "is in the old cluster again, empty its journal if the others run cluster {Cluster}; if not, recover anew.",
                 settings.NodeId, settings.Group, recovery.Cluster);

@@ -49,7 +49,7 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
             Budget = setup._budget.ShareOf(settings.PersistenceId),
         });
         if (path is not null) setup._started[path] = folder;
-        if (mode != StateStoreMode.Off) setup.Probe(folder, system.Log);
+        if (mode != StateStoreMode.Off) setup.Probe(folder, Logging.GetLogger(system, typeof(StateStoreSetup)));
         return folder;
     }
 
@@ -72,7 +72,7 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         setup._budget.Remove(persistenceId);
         if (PathOf(system, persistenceId) is not { } path) return;
         var folder = setup.Engine(new StorePlace(path, settings.StateCacheBytes));
-        var cleanup = new StoreCleanup(settings.NodeId, folder, system.Log);
+        var cleanup = new StoreCleanup(settings.NodeId, folder, Logging.GetLogger(system, typeof(StateStoreSetup)));
         if (journal.Store is { } named) cleanup.Delete(named, Why);
         cleanup.Review(folder.ClosedIds, (id, record) =>
             record.Cluster == journal.Cluster?.Value && !folder.IsPinned(id) ? Why : null);

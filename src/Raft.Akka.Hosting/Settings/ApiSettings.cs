@@ -1,3 +1,7 @@
+using Microsoft.AspNetCore.Http;
+using Raft.Actors.AspNetCore;
+using Raft.Actors.Configuration;
+
 namespace Raft.Hosting.Settings;
 
 /// <summary>The section <c>Raft:Api</c>: what a web application maps for operators.</summary>
@@ -5,13 +9,17 @@ internal sealed class ApiSettings
 {
     private const string Off = "off";
 
+    private readonly bool _hasEmptyToken;
+
     public ApiSettings(SectionReader read)
     {
         (Path, HealthPath) = (PathOf(read, "Api:Path", "/raft"), PathOf(read, "Api:HealthPath", "/health"));
-        (Token, Hosts) = (read.Text("Api:Token"), read.List("Api:Hosts"));
+        (Token, Hosts) = (read.Text("Api:Token"), [.. read.List("Api:Hosts").SelectMany(text => HostsIn(read, text))]);
+        CreatesToken = (read.Flag("Api:CreateToken") ?? false) && Token is null;
 
         // Only a secret can tell an operator from anybody who makes this machine send a request.
-        AllowChanges = read.Flag("Api:AllowChanges") ?? Token is not null;
+        AllowChanges = read.Flag("Api:AllowChanges") ?? HasToken;
+        _hasEmptyToken = read.IsEmpty("Api:Token");
         IssueTokens = read.Flag("Api:IssueTokens") ?? false;
     }
 
@@ -23,18 +31,39 @@ internal sealed class ApiSettings
 
     public string? Token { get; }
 
+    /// <summary>Whether the service keeps a token in its data folder, because the settings have none.</summary>
+    public bool CreatesToken { get; }
+
+    public bool HasToken => Token is not null || CreatesToken;
+
     public IReadOnlyList<string> Hosts { get; }
 
     public bool AllowChanges { get; }
 
     public bool IssueTokens { get; }
 
-    /// <summary>The group that is a key-value store; null if there is none.</summary>
-    public string? Store { get; set; }
+    /// <exception cref="RaftConfigurationException">The token is too weak, or was meant to be there.</exception>
+    public void Check(SectionReader read)
+    {
+        // The setter checks the token, which would otherwise fail only when the server starts.
+        _ = new RaftEndpointOptions { Token = Token };
+        if (AllowChanges && !HasToken && _hasEmptyToken)
+            throw read.Wrong(
+                "Api:Token", "is empty, and Raft:Api:AllowChanges is on. Give it a value, or set Raft:Api:CreateToken.");
+    }
+
+    /// <summary>A request's host is compared without scheme and port.</summary>
+    private static IEnumerable<string> HostsIn(SectionReader read, string text) =>
+        from part in text.Split([';', ' '], StringSplitOptions.RemoveEmptyEntries)
+        let host = HostString.FromUriComponent(part.Split("://")[^1].TrimEnd('/')).Host
+        select host == "*" || Uri.CheckHostName(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host) != default
+            ? host
+            : throw read.Wrong("Api:Hosts", $"has '{part}'; use host names such as shop.example.com or *.example.com.");
 
     private static string? PathOf(SectionReader read, string key, string standard) => (read.Text(key) ?? standard) switch
     {
-        var text when text.Equals(Off, StringComparison.OrdinalIgnoreCase) => null,
+        var text when text.ToUpperInvariant() is "OFF" or "FALSE" or "NO" or "0" or "NONE" or "DISABLED" => null,
+        var text when text.ToUpperInvariant() is "ON" or "TRUE" or "YES" or "1" => standard,
         var text when text.Trim('/') is { Length: > 0 } inner && !inner.Contains("//", StringComparison.Ordinal)
             && inner.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '-' or '_' or '.') => $"/{inner}",
         var text => throw read.Wrong(key, $"is '{text}'; it must be a path such as {standard}, or {Off}."),

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 
 namespace Raft.Hosting.Settings;
 
@@ -12,34 +13,60 @@ internal sealed class SectionReader
     private readonly string _path;
     private readonly ILookup<string, (string Key, string Value)> _given;
     private readonly Dictionary<string, string> _known = [];
+    private readonly HashSet<string> _empty;
+    private readonly List<IConfigurationProvider> _sources;
 
-    public SectionReader(IConfigurationSection section) => (_path, _given) = (section.Path, section
-        .AsEnumerable(makePathsRelative: true)
-        .Where(one => !string.IsNullOrWhiteSpace(one.Value))
-        .ToLookup(one => Normal(ListOf(one.Key)), one => (one.Key, one.Value!.Trim())));
+    /// <param name="configuration">The application's configuration.</param>
+    /// <param name="path">The section.</param>
+    public SectionReader(IConfiguration configuration, string path)
+    {
+        (_path, _sources) = (path, [.. (configuration as IConfigurationRoot)?.Providers ?? []]);
+        var all = configuration.GetSection(path).AsEnumerable(makePathsRelative: true).Where(one => one.Value is not null)
+            .ToLookup(one => string.IsNullOrWhiteSpace(TypedText.Clean(one.Value!)));
+        _given = all[false].ToLookup(one => Normal(ListOf(one.Key)), one => (one.Key, one.Value!.Trim()));
+        _empty = [.. all[true].Select(one => Normal(one.Key))];
+    }
+
+    /// <summary>What works, but not as it was probably meant; as sentences.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <summary>Returns a value; null if it is missing or empty, as an unset variable of a compose file is.</summary>
     /// <param name="key">The key, such as <c>Api:Token</c>. Case, dashes and underscores don't count.</param>
     /// <exception cref="RaftConfigurationException">It has several.</exception>
-    public string? Text(string key) => ValuesOf(key) switch
+    public string? Text(string key) => Verbatim(key) is { } text ? TypedText.Clean(text) : null;
+
+    /// <summary>Whether a key is there, but without a value.</summary>
+    public bool IsEmpty(string key) => _empty.Contains(Normal(key)) && !_given.Contains(Normal(key));
+
+    /// <summary>Returns the full path of a folder; null if it is not set.</summary>
+    /// <exception cref="RaftConfigurationException">A shell should have expanded it.</exception>
+    public string? Folder(string key, string root)
     {
-        [] => null,
-        [var only] => only.Value,
-        var all => throw Wrong(key, $"has {all.Length} values: {string.Join(" and ", all.Select(one => one.Key))}. Keep one."),
-    };
+        try
+        {
+            if (Verbatim(key) is not { } text) return null;
+            var typed = TypedPath.Parse(text, root);
+            if (typed.Warning is { } warning) Warnings.Add($"{_path}:{key} {warning}");
+            return Path.GetFullPath(typed.Path, root);
+        }
+        catch (FormatException e)
+        {
+            throw Wrong(key, $"is wrong: {e.Message}");
+        }
+    }
 
     /// <summary>
-    /// Returns an array, or the parts of a text with commas. A text wins, so that a variable can replace a file's list.
+    /// Returns an array, or the parts of a text with commas. If there are both, the later source wins, and in one source the
+    /// text.
     /// </summary>
     public string[] List(string key)
     {
         var values = ValuesOf(key);
-        var counted = Array.Exists(values, one => ListOf(one.Key) == one.Key)
-            ? values.Where(one => ListOf(one.Key) == one.Key)
-            : values;
+        var forms = values.GroupBy(one => ListOf(one.Key) == one.Key);
+        var counted = forms.MaxBy(form => (form.Max(one => SourceOf(one.Key)), form.Key))?.ToArray() ?? [];
         const StringSplitOptions Parts = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         var ordered = counted.OrderBy(one => one.Key, ConfigurationKeyComparer.Instance);
-        return [.. ordered.SelectMany(one => one.Value.Split(',', Parts))];
+        return [.. ordered.SelectMany(one => TypedText.Clean(one.Value).Split(',', Parts)).Select(TypedText.Clean)];
     }
 
     /// <summary>Returns a parsed value; null if there is none.</summary>
@@ -71,13 +98,22 @@ internal sealed class SectionReader
         throw Wrong(unknown.First().Key, $"is not a setting. Did you mean {_path}:{nearest.Value}?");
     }
 
-    private static string Normal(string key) => string.Concat(key.Where(letter => letter is not ('-' or '_'))).ToUpperInvariant();
+    public static string Normal(string key) => string.Concat(key.Where(letter => letter is not ('-' or '_'))).ToUpperInvariant();
 
     /// <summary>Returns the key of the list if a key is that of an element.</summary>
     private static string ListOf(string key) =>
         ConfigurationPath.GetParentPath(key) is { } parent && ConfigurationPath.GetSectionKey(key).All(char.IsAsciiDigit)
             ? parent
             : key;
+
+    private int SourceOf(string key) => _sources.FindLastIndex(source => source.TryGet($"{_path}:{key}", out _));
+
+    private string? Verbatim(string key) => ValuesOf(key) switch
+    {
+        [] => null,
+        [var only] => only.Value,
+        var all => throw Wrong(key, $"has {all.Length} values: {string.Join(" and ", all.Select(one => one.Key))}. Keep one."),
+    };
 
     private (string Key, string Value)[] ValuesOf(string key)
     {

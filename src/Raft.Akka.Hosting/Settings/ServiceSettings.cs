@@ -11,7 +11,9 @@ namespace Raft.Hosting.Settings;
 /// <summary>The section <c>Raft</c> of an application's configuration: where this process stands in its service.</summary>
 internal sealed class ServiceSettings
 {
-    private const string FirstNode = "n1";
+    public const string Section = "Raft";
+    public const string FirstNode = "n1";
+
     private const int DefaultPort = 4053;
     private const int DefaultVoters = 3;
 
@@ -21,9 +23,9 @@ internal sealed class ServiceSettings
     private readonly Dictionary<string, string> _keys = [];
     private readonly Action<ReplicatedActorsOptions> _actors;
 
-    private ServiceSettings(SectionReader read, string root)
+    private ServiceSettings(SectionReader read, string root, bool isComplete)
     {
-        string? FolderOf(string key) => read.Text(key) is { } folder ? Path.GetFullPath(folder, root) : null;
+        string? FolderOf(string key) => read.Folder(key, root);
         var name = read.Text("Name");
         (Name, HasName, ActorsName) = (name ?? "service", name is not null, read.Text("Actors:Name") ?? "actors");
         (Data, Postgres) = (FolderOf("Data") ?? Path.GetFullPath("data", root), read.Text("Postgres"));
@@ -40,8 +42,15 @@ internal sealed class ServiceSettings
         }
 
         read.RequireKnown();
-        Check(read);
+        if (isComplete) Check(read);
+        Warnings = read.Warnings;
     }
+
+    /// <inheritdoc cref="SectionReader.Warnings"/>
+    public IReadOnlyList<string> Warnings { get; }
+
+    /// <summary>The port that a sole node takes if it is free; 0 for any.</summary>
+    public int PreferredPort { get; private set; } = DefaultPort;
 
     /// <summary>The name of the ActorSystem, which the certificates contain.</summary>
     public string Name { get; }
@@ -89,9 +98,22 @@ internal sealed class ServiceSettings
 
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="root">The folder at which relative paths begin.</param>
+    /// <param name="isComplete">False if further sources may follow, so that the values need not fit together yet.</param>
     /// <exception cref="RaftConfigurationException">A key is unknown, or a value is wrong.</exception>
-    public static ServiceSettings Read(IConfiguration configuration, string root) =>
-        new(new SectionReader(configuration.GetSection("Raft")), root);
+    public static ServiceSettings Read(IConfiguration configuration, string root, bool isComplete = true) =>
+        new(new SectionReader(configuration, Section), root, isComplete);
+
+    /// <summary>Returns the settings of a sole node in a folder, whatever the configuration says about the cluster.</summary>
+    public static ServiceSettings ReadAlone(IConfiguration configuration, string folder)
+    {
+        string[] ofCluster =
+            ["NODEID", "MEMBERS", "DISCOVERY", "BOOTSTRAPEXPECT", "DATA", "POSTGRES", "CERTIFICATES", "DRAINONSTOP"];
+        var kept = configuration.GetSection(Section).AsEnumerable()
+            .Where(one => one.Key.Split(':') is not [_, var key, ..] || !ofCluster.Contains(SectionReader.Normal(key)));
+        var settings = Read(new ConfigurationBuilder().AddInMemoryCollection(kept).Build(), folder);
+        settings.PreferredPort = 0;
+        return settings;
+    }
 
     public static RaftConfigurationException NeedsCertificates(string where) => new(
         $"Without Raft:Certificates a process listens only on loopback, not at {where}. Run it once with --Raft:IssueTo FOLDER "
@@ -117,7 +139,7 @@ internal sealed class ServiceSettings
             if (given.HasPath("akka.remote.dot-netty.tcp.port") || given.HasPath("akka.cluster.seed-nodes"))
                 throw new RaftConfigurationException(
                     "AddAkka sets up remoting, so name the nodes: set Raft:NodeId, and Raft:Members or Raft:BootstrapExpect.");
-            members = [$"{id ??= FirstNode}=127.0.0.1:{Loopback.FreePort(DefaultPort).ToString(CultureInfo.InvariantCulture)}"];
+            members = [$"{id ??= FirstNode}=127.0.0.1:{Loopback.FreePort(PreferredPort).ToString(CultureInfo.InvariantCulture)}"];
         }
 
         (keys["raft.node-id"], keys["raft.members"]) = (id, members.Length > 0 ? members : null);
@@ -134,7 +156,7 @@ internal sealed class ServiceSettings
     private static string? NonEmpty(Config config, string key) => config.GetString(key) is { Length: > 0 } text ? text : null;
 
     /// <summary>Returns <c>Client:RequestTimeout</c> for <c>raft.client.request-timeout</c>.</summary>
-    private static string NameOf(string key) => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(key["raft.".Length..])
+    public static string NameOf(string key) => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(key["raft.".Length..])
         .Replace("-", "", StringComparison.Ordinal).Replace('.', ':');
 
     /// <summary>A group would name the key as HOCON spells it, and only when the host starts.</summary>
@@ -167,6 +189,7 @@ internal sealed class ServiceSettings
 
     private void Check(SectionReader read)
     {
+        Api.Check(read);
         var roles = new[] { ("Members", Members.Count > 0), ("Discovery", Discovery is not null), ("Contacts", IsClient) };
         if (roles.Where(role => role.Item2).ToArray() is [var one, var other, ..])
             throw read.Wrong(one.Item1, $"and Raft:{other.Item1} are both set; remove one.");

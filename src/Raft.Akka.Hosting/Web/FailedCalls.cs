@@ -19,6 +19,7 @@ internal sealed class FailedCalls : IDeveloperPageExceptionFilter
 
     public static async Task AnswerAsync(HttpContext http, RequestDelegate next)
     {
+        http.Response.OnStarting(CorrectStatus, http);
         try
         {
             await next(http).ConfigureAwait(false);
@@ -34,6 +35,15 @@ internal sealed class FailedCalls : IDeveloperPageExceptionFilter
         ProblemOf(errorContext.Exception) is { } problem
             ? KnownProblems.WriteAsync(errorContext.HttpContext, problem)
             : next(errorContext);
+
+    /// <summary>The application's error page stays, but a refusal is not an error of the server.</summary>
+    private static Task CorrectStatus(object state)
+    {
+        if (state is HttpContext { Response.StatusCode: StatusCodes.Status500InternalServerError } http
+            && http.Features.Get<IExceptionHandlerFeature>()?.Error is ActorRefusedException)
+            http.Response.StatusCode = StatusCodes.Status409Conflict;
+        return Task.CompletedTask;
+    }
 
     private static ProblemDetails? ProblemOf(Exception failure) => failure is ActorRefusedException refused
         ? new ProblemDetails { Status = StatusCodes.Status409Conflict, Detail = refused.Message }

@@ -1,9 +1,8 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
+using Raft.Actors.Doctor;
 using Raft.Hosting.Settings;
 
 namespace Raft.Hosting.Web;
@@ -12,39 +11,49 @@ namespace Raft.Hosting.Web;
 /// Adds the operators' endpoints to a web application, ahead of its own middleware and routes: a route such as <c>/{name}</c>
 /// must not hide them, and the application's authentication must not fail a health check. Any other host ignores it.
 /// </summary>
-/// <param name="settings">The service's settings.</param>
-/// <param name="actors">The name of the actors that this process hosts; null for none.</param>
-internal sealed class WebSetup(ServiceSettings settings, string? actors) : IStartupFilter
+/// <param name="raft">What the service hosts.</param>
+internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
 {
-    public static void AddTo(IServiceCollection services, ServiceSettings settings, string? actors)
+    private static readonly SettingNames Names = new()
     {
-        // The setter checks the token, which would otherwise fail only when the server starts.
-        _ = new RaftEndpointOptions { Token = settings.Api.Token };
+        NodeId = "Raft:NodeId",
+        Members = "Raft:Members",
+        ElectionTimeoutMin = "Raft:ElectionTimeoutMin",
+        ElectionTimeoutMax = "Raft:ElectionTimeoutMax",
+        HeartbeatInterval = "Raft:HeartbeatInterval",
+        Hosts = "Raft:Api:Hosts",
+        Data = "Raft:Data",
+        Certificates = "Raft:Certificates",
+        Secure = "Raft:Certificates",
+    };
+
+    public static void AddTo(IServiceCollection services, RaftBuilder raft)
+    {
         services.AddHealthChecks();
-        services.AddSingleton<IStartupFilter>(new WebSetup(settings, actors));
+        services.AddSingleton<IStartupFilter>(new WebSetup(raft));
         FailedCalls.AddTo(services);
     }
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
+        var (services, branches) = (app.ApplicationServices, new OwnBranches(app));
+        var settings = BuiltSettings.Of(services);
         if (!settings.IsClient && settings.Api.Path is { } api)
-            Branch(app, path => path.StartsWithSegments(api), routes => routes.MapRaft(api, Configure));
+            branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings, services)));
         if (settings.Api.HealthPath is { } health)
-            Branch(
-                app, path => path == $"{health}/live" || path == $"{health}/ready", routes => routes.MapRaftHealthChecks(health));
+            branches.AddUnlessMapped([$"{health}/live", $"{health}/ready"], routes => routes.MapRaftHealthChecks(health));
         app.Use(FailedCalls.AnswerAsync).Use(WebUser.PassAsync);
         next(app);
+        branches.AddToRoutes();
     };
 
-    private static void Branch(IApplicationBuilder app, Func<PathString, bool> has, Action<IEndpointRouteBuilder> map) =>
-        app.MapWhen(http => has(http.Request.Path), branch => branch.UseRouting().UseEndpoints(map));
-
-    private void Configure(RaftEndpointOptions options)
+    private void Configure(RaftEndpointOptions options, ServiceSettings settings, IServiceProvider services)
     {
         var api = settings.Api;
-        (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, actors);
-        (options.Token, options.LoopbackOnly, options.AllowChanges) = (api.Token, api.Token is null, api.AllowChanges);
-        (options.Group, options.IsKeyValueStore, options.IssueTokens) = (api.Store, api.Store is not null, api.IssueTokens);
+        (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, raft.ActorsNameIn(settings));
+        (options.Group, options.IsKeyValueStore, options.IssueTokens) = (raft.Store, raft.Store is not null, api.IssueTokens);
+        (options.AllowChanges, options.Names) = (api.AllowChanges, Names);
         foreach (var host in api.Hosts) options.Hosts.Add(host);
+        OperatorToken.ApplyTo(options, settings, services);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;

@@ -257,6 +257,9 @@ internal sealed class NodeApi : IDisposable
         };
         return options is not null && status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed
             ? $"{Node} does not offer this. A service must set {options} in MapRaft, and the URL must end with that call's path."
+                + (options.EndsWith("AllowChanges", StringComparison.Ordinal)
+                    ? " With UseRaft, set Raft:Api:CreateToken or Raft:Api:Token, and leave Raft:Api:AllowChanges on."
+                    : "")
             : null;
     }
 

@@ -15,7 +15,7 @@ internal static class AccessCommands
 {
     private const string Tokens = "/api/tokens";
     private const string NoTokens = "this node requires no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
-        + " a service must set IssueTokens and AllowChanges in MapRaft.";
+        + " a service must set Raft:Api:IssueTokens and a token, or IssueTokens and AllowChanges in MapRaft.";
 
     /// <summary>How a server begins to refuse a field that it does not know.</summary>
     private const string UnknownField = "Send the name and the role";

@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Raft.Actors.Hosting;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;

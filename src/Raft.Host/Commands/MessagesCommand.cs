@@ -97,7 +97,8 @@ internal static class MessagesCommand
                 JsonSerializer.Serialize(done, NodeApi.Json),
                 (output, _) => MessagesText.WriteDone(output, verb == Discard ? "Discarded" : "Resent", done.Count))
                 .ConfigureAwait(false);
-        }, $"this URL can't {verb} messages: the service's MapRaft needs options.Actors and options.AllowChanges.");
+        }, $"this URL can't {verb} messages: the service needs Raft:Api:CreateToken or Raft:Api:Token; "
+            + "with MapRaft, options.Actors and options.AllowChanges.");
     }
 
     private static async Task ConfirmAsync(ClientCall call, Order order, CancellationToken cancellationToken)

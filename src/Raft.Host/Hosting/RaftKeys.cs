@@ -20,7 +20,7 @@ internal static partial class RaftKeys
         LeavesOf(RaftConfig.Reference.GetConfig(Section).Root, Section).ToDictionary(leaf => leaf.Key, leaf => leaf.Default);
 
     /// <summary>Returns the variable of a setting.</summary>
-    public static string VariableOf(string key) => key.Replace('.', '_').Replace('-', '_').ToUpperInvariant();
+    public static string VariableOf(string key) => Setting.VariableOf(key);
 
     /// <summary>Returns HOCON with the settings whose variables are set.</summary>
     /// <exception cref="BadVariableException">A value has control characters.</exception>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Answers;
 using Raft.Host.Api;

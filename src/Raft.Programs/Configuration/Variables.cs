@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 
 namespace Raft.Programs.Configuration;
 
@@ -13,17 +14,9 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     /// <summary>Whether values are taken as they are, because a library reads the same variables by itself.</summary>
     public bool AreVerbatim { get; init; }
 
-    /// <summary>Returns the <see cref="Clean"/> value of a variable; null if it is not set or empty.</summary>
+    /// <summary>Returns the <see cref="TypedText.Clean"/> value of a variable; null if it is not set or empty.</summary>
     public string? this[string variable] =>
-        AreVerbatim ? Verbatim(variable) : Clean(read(variable) ?? "") is { Length: > 0 } value ? value : null;
-
-    /// <summary>Removes what files of variables leave around a value: white space, a carriage return, quotes.</summary>
-    public static string Clean(string text) => text.Trim() switch
-    {
-        ['"', .. var inner, '"'] when !inner.Contains('"', StringComparison.Ordinal) => inner,
-        ['\'', .. var inner, '\''] when !inner.Contains('\'', StringComparison.Ordinal) => inner,
-        var trimmed => trimmed,
-    };
+        AreVerbatim ? Verbatim(variable) : TypedText.Clean(read(variable) ?? "") is { Length: > 0 } value ? value : null;
 
     /// <summary>Returns the value of a variable as it is; null if it is not set or empty.</summary>
     public string? Verbatim(string variable) => read(variable) is { Length: > 0 } value ? value : null;
@@ -76,7 +69,7 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
 
     /// <summary>Whether the format of the log is JSON instead of text.</summary>
     public static bool IsJson(string? format) =>
-        string.Equals(Clean(format ?? ""), "json", StringComparison.OrdinalIgnoreCase);
+        string.Equals(TypedText.Clean(format ?? ""), "json", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads a variable that is 1 or 0; null if it is not set.</summary>
     /// <exception cref="BadVariableException">It is neither.</exception>

@@ -16,7 +16,10 @@ export function offerSecurePage() {
 export async function logIn() {
   const shared = new SharedLogin();
   byId("controls").hidden = byId("connection").hidden = true;
-  if (!operations.has("GET tokens")) say(byId("token-help"), "The service's configuration has the token of its operators.");
+  if (!operations.has("GET tokens")) {
+    say(byId("token-help"), "The token of the operators is in the service's configuration, or in operator/token in its data.");
+    say(byId("link-help"), "Or open the login link that the service has printed at its start.");
+  }
   if (operations.has("POST session")) await followLink(shared);
   const { login, caller } = await accepted(shared);
 

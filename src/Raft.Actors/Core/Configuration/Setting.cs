@@ -23,6 +23,9 @@ internal sealed record Setting(PropertyInfo Property, SettingAttribute Declarati
     /// <summary>Whether the key is the client's own, and none that it shares with the nodes.</summary>
     public bool IsClientsOwn => Key.StartsWith("raft.client.", StringComparison.Ordinal);
 
+    /// <summary>Returns the variable by which the programs set a key.</summary>
+    public static string VariableOf(string key) => key.Replace('.', '_').Replace('-', '_').ToUpperInvariant();
+
     /// <summary>Reads the value and gives it to the property.</summary>
     /// <exception cref="RaftConfigurationException">The value is missing or wrong; the message names the key.</exception>
     public void Read(SettingsReader read, object settings) => Property.SetValue(settings, Declaration.Read(read));

@@ -17,6 +17,8 @@ internal sealed record SettingNames
 
     public string MaxWatches { get; init; } = "RaftEndpointOptions.MaxWatches";
 
+    public string Hosts { get; init; } = "RaftEndpointOptions.Hosts";
+
     public string Seeds { get; init; } = "akka.cluster.seed-nodes";
 
     public string Remote { get; init; } = "Akka.Remote address";

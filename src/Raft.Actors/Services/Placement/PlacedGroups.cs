@@ -28,7 +28,7 @@ internal sealed class PlacedGroups
         CampaignGate campaigns)
     {
         (SystemNode, _program) = (systemNode, program);
-        var (settings, log) = (systemNode.Settings, Logging.GetLogger(system, "Placement"));
+        var (settings, log) = (systemNode.Settings, PlacedNodes.LogOf(system));
         Routes = new GroupRoutes(system, settings, directory, program);
         Nodes = new PlacedNodes(system, settings, directory, program, Routes);
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);

@@ -27,7 +27,11 @@ internal sealed class PlacedNodes(
 {
     private static readonly TimeSpan WorkTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ILoggingAdapter _log = Logging.GetLogger(system, "Placement");
+    private readonly ILoggingAdapter _log = LogOf(system);
+
+    /// <summary>The source of its lines is a word for operators, and their class selects the category.</summary>
+    public static ILoggingAdapter LogOf(ActorSystem system) =>
+        new BusLogging(system.EventStream, "Placement", typeof(PlacedNodes), system.Settings.LogFormatter);
     private readonly Lock _changes = new();
     private readonly Dictionary<GroupId, (IActorRef Supervisor, Redirector Redirector)> _seats = [];
     private readonly ConcurrentDictionary<GroupId, RunningNode> _running = new();

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Api;

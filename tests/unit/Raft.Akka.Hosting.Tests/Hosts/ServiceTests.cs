@@ -155,7 +155,7 @@ public sealed class ServiceTests : IDisposable
     public void Tokens_are_not_issued_without_a_store() => Assert.StartsWith(
         "Raft:Api:IssueTokens needs AddLocks",
         Assert.Throws<RaftConfigurationException>(
-            () => Service.Builder(_root, "Production", "Api:IssueTokens=true").UseRaft(Counters)).Message,
+            () => Service.Builder(_root, "Production", "Api:IssueTokens=true").UseRaft(Counters).Build()).Message,
         StringComparison.Ordinal);
 
     [Fact]

@@ -25,6 +25,8 @@ public sealed class SettingsTests
     [InlineData("Tls=false Certificates=certs", "Raft:Tls is off, but Raft:Certificates is set; remove one.")]
     [InlineData("Actors:HandlerTimeout=30", "Raft:Actors:HandlerTimeout is '30'; it must be a duration with its unit")]
     [InlineData("Api:Path=/", "Raft:Api:Path is '/'; it must be a path such as /raft, or off.")]
+    [InlineData("Api:Token= Api:AllowChanges=true", "Raft:Api:Token is empty, and Raft:Api:AllowChanges is on.")]
+    [InlineData("Api:Hosts=shop.example.com/raft", "Raft:Api:Hosts has 'shop.example.com/raft'; use host names")]
     [InlineData("Name=my.shop", "Raft:Name is 'my.shop'; use 1 to 64 letters, digits and dashes.")]
     public void A_wrong_setting_gets_one_sentence(string settings, string why) =>
         Assert.StartsWith(why, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message, StringComparison.Ordinal);
@@ -35,6 +37,42 @@ public sealed class SettingsTests
     [InlineData("NodeId=n2 Members:0=n9=localhost:9 Members=n1=localhost:1,n2=localhost:2,")]
     public void Members_can_be_written_in_several_ways(string settings) =>
         Assert.Equal(["n1", "n2"], Read(settings).Members.Select(member => member.Id.Value));
+
+    [Fact]
+    public void The_last_source_of_a_list_counts_whatever_its_form()
+    {
+        var configuration = new ConfigurationBuilder()
+            .AddCommandLine(["--Raft:NodeId=n1", "--Raft:Members=n1=localhost:1"])
+            .AddCommandLine(["--Raft:Members:0=n1=localhost:1", "--Raft:Members:1=n2=localhost:2"]).Build();
+
+        Assert.Equal(2, ServiceSettings.Read(configuration, "/app").Members.Count);
+    }
+
+    [Theory]
+    [InlineData("Data=\"/var/lib/shop\"")]
+    [InlineData("Data='/var/lib/shop'")]
+    public void Quotes_are_not_part_of_a_path(string settings) =>
+        Assert.Equal(Path.GetFullPath("/var/lib/shop"), Read(settings).Data);
+
+    [Theory]
+    [InlineData("false")]
+    [InlineData("Off")]
+    public void A_path_that_says_no_turns_the_api_off(string path) => Assert.Null(Read($"Api:Path={path}").Api.Path);
+
+    [Fact]
+    public void Hosts_lose_their_scheme_and_port() =>
+        Assert.Equal(["a.example", "b.example"], Read("Api:Hosts=https://a.example/;b.example:8443").Api.Hosts);
+
+    [Fact]
+    public void A_list_that_the_shell_has_split_is_refused() => Assert.Throws<RaftConfigurationException>(
+        () => StraySettings.RequireWholeLists(["--Raft:Members", "n1=localhost:1,", "n2=localhost:2"]));
+
+    [Fact]
+    public void A_variable_of_the_raft_program_is_refused_with_its_counterpart() => Assert.EndsWith(
+        "Set Raft__NodeId instead.",
+        Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireNoVariables(
+            new ConfigurationBuilder().AddCommandLine(["--RAFT_NODE_ID=n2"]).Build())).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void Every_key_of_the_groups_and_of_the_actors_can_be_set()

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Raft.Actors.StateMachines.KeyValue.Access;
 
-namespace Raft.Host.Api;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>
 /// The login links of a process, and the sessions that they opened. Each stands for the token that created the link, and has no

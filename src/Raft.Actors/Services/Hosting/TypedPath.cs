@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using Raft.Actors.Configuration;
 
-namespace Raft.Programs.Configuration;
+namespace Raft.Actors.Hosting;
 
 /// <summary>A path from a file of variables or from an option, which no shell has unquoted or expanded.</summary>
 /// <param name="Path">The path to use.</param>
@@ -9,13 +10,18 @@ internal sealed partial record TypedPath(string Path, string? Warning = null)
 {
     /// <summary>Returns the path that was meant, unless there are data under the literal name.</summary>
     /// <exception cref="FormatException">What was meant is unknown.</exception>
-    public static TypedPath Parse(string text)
+    public static TypedPath Parse(string text) => Parse(text, root: "");
+
+    /// <inheritdoc cref="Parse(string)"/>
+    /// <param name="text">The text.</param>
+    /// <param name="root">The folder at which a relative path begins.</param>
+    public static TypedPath Parse(string text, string root)
     {
-        var meant = WithHome(Variables.Clean(text));
+        var meant = WithHome(TypedText.Clean(text));
         var isClear = meant.Length > 0 && !Unexpanded().IsMatch(meant);
         if (isClear && meant == text) return new(text);
         var shown = $"'{text.Replace("\r", "\\r", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)}'";
-        if (IsInUse(text))
+        if (IsInUse(System.IO.Path.Combine(root, text)))
             return new(
                 text,
                 $"is {shown}, which exists under this very name and stays in use. "
