@@ -9,7 +9,6 @@ using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
-using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;

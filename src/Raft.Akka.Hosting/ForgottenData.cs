@@ -36,7 +36,7 @@ internal static class ForgottenData
     public static void RequireFirstNode(ServiceSettings settings)
     {
         const string First = ServiceSettings.FirstNode;
-        if (settings.Members.Count > 0 && settings.Members.All(member => member.Id.Value != First)
+        if (settings.Members.Count > 1 && settings.Members.All(member => member.Id.Value != First)
             && Directory.Exists(settings.Data)
             && Directory.EnumerateDirectories(settings.Data).Where(HasSqliteJournal).Select(Path.GetFileName)
                 .ToArray() is [First])

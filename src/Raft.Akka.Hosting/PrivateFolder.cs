@@ -1,7 +1,8 @@
 namespace Raft.Hosting;
 
 /// <summary>
-/// Keeps the folders with a node's data and keys out of git. The package's targets also keep them out of a published program.
+/// Keeps the folders with a node's data and keys out of git. The package's targets know them by the first line of that file,
+/// and keep them out of a published program.
 /// <c>Raft:Data</c> itself may be a folder of the application's, so it is left alone.
 /// </summary>
 internal static class PrivateFolder
@@ -12,7 +13,7 @@ internal static class PrivateFolder
         try
         {
             if (Directory.Exists(folder) && Path.Combine(folder, ".gitignore") is var file && !File.Exists(file))
-                File.WriteAllText(file, "*\n");
+                File.WriteAllText(file, "# Raft keeps data or keys here.\n*\n");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

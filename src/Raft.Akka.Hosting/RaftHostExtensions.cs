@@ -54,9 +54,6 @@ public static class RaftHostExtensions
     /// Makes the application under test a sole node with an empty folder of its own, which is deleted with the host. So tests
     /// share no data, and can run in parallel.
     /// </summary>
-    /// <example>
-    /// <code>factory.WithWebHostBuilder(host =&gt; host.UseTemporaryRaftNode())</code>
-    /// </example>
     /// <param name="builder">The builder of a <c>WebApplicationFactory</c>, for an application that calls <c>UseRaft</c>.</param>
     public static IWebHostBuilder UseTemporaryRaftNode(this IWebHostBuilder builder) =>
         builder.ConfigureServices(services => services.TryAddSingleton<TemporaryNode>());
@@ -67,7 +64,7 @@ public static class RaftHostExtensions
         StartFailures.ReportBriefly();
         if (services.Any(service => service.ServiceType == typeof(ServiceSettings)))
             throw new RaftConfigurationException("UseRaft is called twice; call it once.");
-        StraySettings.RequireWholeLists(Environment.GetCommandLineArgs());
+        StraySettings.RequireWholeOptions(Environment.GetCommandLineArgs());
         // An application with an ActorSystem of its own may read these variables itself.
         if (ServiceSystem.AkkaOf(services) is null) StraySettings.RequireNoVariables(configuration);
         var root = environment.ContentRootPath;

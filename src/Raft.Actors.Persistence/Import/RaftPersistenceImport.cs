@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Streams;
-using Akka.Streams.Dsl;
 using Raft.Actors.Persistence.Clients;
 
 namespace Raft.Actors.Persistence.Import;

@@ -7,27 +7,30 @@ namespace Raft.Hosting.Settings;
 /// <summary>Refuses what was meant as a setting of the service, but is outside its section and would be ignored.</summary>
 internal static class StraySettings
 {
-    /// <summary>The variables of the <c>raft</c> program for what is not a key of <c>raft</c>.</summary>
-    private static readonly (string Variable, string Key)[] Named = [("RAFT_DATA", "Data"), ("RAFT_SIGN_LOG", "SignLog")];
+    /// <summary>The keys that <c>raft</c> lacks, and without which a service would be open or store elsewhere.</summary>
+    private static readonly string[] OfService = ["Data", "SignLog", "Postgres", "Api:Token", "Api:CreateToken", "Api:Path"];
 
     /// <exception cref="RaftConfigurationException">One is set, and the section lacks its counterpart.</exception>
     public static void RequireNoVariables(IConfiguration configuration)
     {
         var read = new SectionReader(configuration, ServiceSettings.Section);
         var keys = Setting.All.Where(setting => setting.Key != "raft.group")
-            .Select(setting => (Variable: Setting.VariableOf(setting.Key), Key: ServiceSettings.NameOf(setting.Key)));
-        foreach (var (variable, key) in keys.Concat(Named))
+            .Select(setting => ServiceSettings.NameOf(setting.Key)).Concat(OfService)
+            .ToLookup(key => LettersOf(ServiceSettings.Section + key));
+        foreach (var outside in configuration.GetChildren().Where(one => !string.IsNullOrWhiteSpace(one.Value)))
         {
-            if (!string.IsNullOrWhiteSpace(configuration[variable]) && read.List(key).Length == 0)
+            if (keys[LettersOf(outside.Key)].FirstOrDefault() is { } key && read.List(key).Length == 0)
                 throw new RaftConfigurationException(
-                    $"{variable} is a variable of the raft program, which a service does not read. Set "
-                    + $"Raft__{key.Replace(":", "__", StringComparison.Ordinal)} instead.");
+                    $"A service does not read {outside.Key}. Set Raft:{key}, or the variable "
+                    + $"Raft__{key.Replace(":", "__", StringComparison.Ordinal)}, instead.");
         }
     }
 
-    /// <exception cref="RaftConfigurationException">The shell has split a list of nodes at its spaces.</exception>
-    public static void RequireWholeLists(IReadOnlyList<string> arguments)
+    /// <exception cref="RaftConfigurationException">One lacks its value, or the shell has split a list.</exception>
+    public static void RequireWholeOptions(IReadOnlyList<string> arguments)
     {
+        if (arguments is [.., var last] && last.StartsWith("--Raft:", StringComparison.OrdinalIgnoreCase) && !last.Contains('='))
+            throw new RaftConfigurationException($"{last} has no value. Add one, such as true for a switch.");
         for (var at = 0; at < arguments.Count; at++)
         {
             var option = arguments[at].TrimStart('-', '/').Split('=', 2);
@@ -38,6 +41,8 @@ internal static class StraySettings
                     $"{option[0]} ends before '{arguments[next]}'. Write the list with commas and without spaces.");
         }
     }
+
+    private static string LettersOf(string key) => string.Concat(key.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
     private static bool IsMember(string argument) => argument == "," || (argument is [not ('-' or '/'), ..]
         && argument.Trim(',').Split('=') is [var name, var address] && NameRule.IsValid(name)

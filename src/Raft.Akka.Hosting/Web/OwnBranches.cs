@@ -1,7 +1,7 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Raft.Hosting.Web;
 
@@ -13,16 +13,35 @@ internal sealed class OwnBranches(IApplicationBuilder app)
     private const string RoutesProperty = "__EndpointRouteBuilder";
 
     private readonly List<(string Pattern, int Order, RequestDelegate Pipeline)> _routes = [];
+    private readonly ApplicationPaths _taken = new(app.ApplicationServices);
 
-    /// <summary>Takes all requests below a path.</summary>
-    public void AddBelow(string path, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
-        _routes.Add(($"{path}/{{**rest}}", Order: -1, Add(requested => requested.StartsWithSegments(path), map)));
-
-    /// <summary>Takes the requests for some paths, except those that the application maps itself.</summary>
-    public void AddUnlessMapped(string[] paths, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map)
+    /// <summary>Takes the requests below a path, except those for the application's routes below it.</summary>
+    public void AddBelow(string path, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map)
     {
-        var free = new Lazy<PathString[]>(() => [.. paths.Where(path => !IsMapped(path)).Select(path => new PathString(path))]);
-        var pipeline = Add(requested => paths.Any(path => requested == path) && free.Value.Contains(requested), map);
+        var pipeline = Build(map);
+        bool IsOurs(PathString requested) => requested.StartsWithSegments(path, out var rest)
+            && (rest.StartsWithSegments("/api") || !_taken.HasRouteFor(requested));
+        app.Use((http, next) => IsOurs(http.Request.Path) ? pipeline(http) : next(http));
+        _routes.Add(($"{path}/{{**rest}}", Order: 0, pipeline));
+    }
+
+    /// <summary>Takes the requests for some paths, unless a route or a middleware of the application answers them.</summary>
+    public void AddUnlessAnswered(string[] paths, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map)
+    {
+        var (pipeline, answered) = (Build(map), new ConcurrentDictionary<(string, bool), Task<bool>>());
+        async Task AnswerAsync(string path, HttpContext http, RequestDelegate next)
+        {
+            var key = (path, http.Request.IsHttps);
+            var isTheirs = await answered.GetOrAdd(key, _ => _taken.HasMiddlewareForAsync(http, next)).ConfigureAwait(false);
+
+            // The middleware may answer only for a while, as during maintenance.
+            if (isTheirs) http.SetEndpoint(ApplicationPaths.OpenEndpoint(Leading(pipeline)));
+            await (isTheirs ? next(http) : pipeline(http)).ConfigureAwait(false);
+        }
+
+        app.Use((http, next) => paths.FirstOrDefault(one => http.Request.Path == one) is { } path && !_taken.HasRouteFor(path)
+            ? AnswerAsync(path, http, next)
+            : next(http));
         _routes.AddRange(paths.Select(path => (path, Order: 1, pipeline)));
     }
 
@@ -33,27 +52,19 @@ internal sealed class OwnBranches(IApplicationBuilder app)
     public void AddToRoutes()
     {
         if (!app.Properties.TryGetValue(RoutesProperty, out var found) || found is not IEndpointRouteBuilder routes) return;
+        _taken.HasRouting = true;
         foreach (var (pattern, order, pipeline) in _routes)
-        {
-            routes.Map(pattern, http =>
-            {
-                http.SetEndpoint(null);
-                http.Request.RouteValues.Clear();
-                return pipeline(http);
-            }).WithOrder(order).WithMetadata(this).ExcludeFromDescription().ShortCircuit();
-        }
+            routes.Map(pattern, Leading(pipeline)).WithOrder(order).WithMetadata(_taken).ExcludeFromDescription().ShortCircuit();
     }
 
-    private RequestDelegate Add(Func<PathString, bool> takes, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map)
+    /// <summary>A branch routes a request only if that has no endpoint yet.</summary>
+    private static RequestDelegate Leading(RequestDelegate pipeline) => http =>
     {
-        var pipeline = app.New().UseRouting()
-            .UseEndpoints(routes => map(routes).WithMetadata(this).ExcludeFromDescription()).Build();
-        app.Use((http, next) => takes(http.Request.Path) ? pipeline(http) : next(http));
-        return pipeline;
-    }
+        http.SetEndpoint(null);
+        http.Request.RouteValues.Clear();
+        return pipeline(http);
+    };
 
-    private bool IsMapped(string path) =>
-        app.ApplicationServices.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().Any(endpoint =>
-            endpoint.Metadata.GetMetadata<OwnBranches>() is null
-            && path.Trim('/').Equals(endpoint.RoutePattern.RawText?.Trim('/'), StringComparison.OrdinalIgnoreCase));
+    private RequestDelegate Build(Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
+        app.New().UseRouting().UseEndpoints(routes => map(routes).WithMetadata(_taken).ExcludeFromDescription()).Build();
 }

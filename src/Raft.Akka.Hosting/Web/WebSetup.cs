@@ -41,7 +41,7 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
         if (!settings.IsClient && settings.Api.Path is { } api)
             branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings, services)));
         if (settings.Api.HealthPath is { } health)
-            branches.AddUnlessMapped([$"{health}/live", $"{health}/ready"], routes => routes.MapRaftHealthChecks(health));
+            branches.AddUnlessAnswered([$"{health}/live", $"{health}/ready"], routes => routes.MapRaftHealthChecks(health));
         app.Use(FailedCalls.AnswerAsync).Use(WebUser.PassAsync);
         next(app);
         branches.AddToRoutes();

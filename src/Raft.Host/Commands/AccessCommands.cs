@@ -4,7 +4,6 @@ using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Answers;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
 

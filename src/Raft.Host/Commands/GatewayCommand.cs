@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Access;
-using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Inspection;
 using Raft.Host.Telemetry;

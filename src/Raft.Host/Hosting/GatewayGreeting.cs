@@ -1,5 +1,4 @@
 using Raft.Actors.AspNetCore.Access;
-using Raft.Host.Api;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;

@@ -3,7 +3,6 @@ using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Answers;
-using Raft.Host.Api;
 
 namespace Raft.Host.Http;
 

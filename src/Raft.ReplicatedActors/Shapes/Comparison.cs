@@ -179,7 +179,7 @@ internal sealed class Comparison
         {
             var (at, added) = _added.OrderBy(one => (one.Name == name, one.Place.Reading != place.Reading)).First();
             var (owner, isBeside) = (place.Current.Name, at.Reading == place.Reading);
-            var isComputed = _added.TrueForAll(one => one.Name == name);
+            var isComputed = isBeside && _added.TrueForAll(one => one.Name == name);
             var why = (isComputed
                     ? $"{owner}.{name} is stored, and now computed ("
                     : $"{owner}.{name} is gone and {(isBeside ? "" : $"{at.Current.Name}.")}{added} is new (")

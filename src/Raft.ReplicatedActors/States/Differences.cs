@@ -225,8 +225,8 @@ internal sealed class Differences(bool keepsIdentity, bool hasOptionalFields = f
         var isView = type is { Type.IsInterface: true } && keys is { } own && type.Shape?.Ignores(own, value) != false;
         if (keys?.Comparer is { } comparer && !isView
             && new Differences(keepsIdentity: false).Find(null, comparer, KeyComparison.Of(copy)?.Comparer, path) is not null)
-            return $"JSON does not keep {path}. It would lose its comparer, a {comparer.GetType().Name}: use a StringComparer, "
-                + "or a class of collection whose constructor without parameters sets the comparer.";
+            return $"JSON does not keep {path}. It would lose its comparer, a {comparer.GetType().Name}: use a property of "
+                + "StringComparer, or a class of collection whose constructor without parameters sets the comparer.";
 
         var (items, copies) = (ItemsOf(type, value), ItemsOf(type, copy));
         if (items.Count != copies.Count)

@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Collections.ObjectModel;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
@@ -12,7 +14,7 @@ internal static class Doubts
     public static void AddTo(JsonTypeInfo json, CollectionShape? shape)
     {
         if (json.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(json.Type) is not null) return;
-        if (OfDerivedType(json) + OfComparer(json, shape) is { } notice) json.OnSerializing += notice;
+        if (OfDerivedType(json) + OfComparer(json, shape) + OfExtensions(json) is { } notice) json.OnSerializing += notice;
     }
 
     /// <summary>An interface of collections promises only the elements.</summary>
@@ -23,6 +25,23 @@ internal static class Doubts
         return value =>
         {
             if (value.GetType() != declared) JsonOutput.Doubt();
+        };
+    }
+
+    /// <summary>Extension data may be declared as objects, which is right only for what JSON has put there.</summary>
+    private static Action<object>? OfExtensions(JsonTypeInfo json)
+    {
+        var extensions = json.Properties.FirstOrDefault(one => one is { IsExtensionData: true, AttributeProvider: not null });
+        if (extensions?.Get is not { } get) return null;
+        return value =>
+        {
+            foreach (var (key, item) in get(value) as IDictionary<string, object?> ?? ReadOnlyDictionary<string, object?>.Empty)
+            {
+                if (item is not (null or JsonElement))
+                    throw new JsonException(
+                        $"The extension '{key}' of {json.Type.Name} would be read as a JsonElement: add it as one, with "
+                        + "JsonSerializer.SerializeToElement.");
+            }
         };
     }
 

@@ -47,6 +47,7 @@ internal sealed class NodeInspector(
         state.Role == RaftRole.Leader || election.IsSuspended ? null : election.Left(node.Now),
         state.Members.AwaitsReadmission)
     {
+        WasAlwaysAlone = state.Members.WasAlwaysAlone,
         Learners =
         [
             .. state.Members.Current.Learners.Select(l => new LearnerStatus(l.Node, node.Peers.AddressOf(l.Node))

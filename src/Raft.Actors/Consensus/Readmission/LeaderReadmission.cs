@@ -52,8 +52,11 @@ internal sealed class LeaderReadmission(
         var pause = ReadmissionPause * node.Settings.ElectionTimeoutMax;
         if (_readmittedAt.TryGetValue(member.Node, out var at) && node.Now - at < pause) return;
         _readmittedAt[member.Node] = node.Now;
-        node.Logger.Warning("{Node} term {Term}: {Member} lost its journal; entry {Index} readmits it",
-            node.Id, state.Term.Value, member, state.Log.LastIndex.Next());
+        if (known.Journal == 0 && state.Members.Current.IsLearner(member.Node))
+            node.Logger.Info("{Node} term {Term}: {Member} joins with an empty journal", node.Id, state.Term.Value, member);
+        else
+            node.Logger.Warning("{Node} term {Term}: {Member} lost its journal; entry {Index} readmits it",
+                node.Id, state.Term.Value, member, state.Log.LastIndex.Next());
         log.Append(EntryKind.Readmission, member.Encode());
     }
 }

@@ -19,13 +19,16 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
     public bool IsDue => IsDueFor(node.Settings, state.Members);
 
     /// <summary>Why the node must not lead yet, as a clause; null if it may.</summary>
-    public string? WhyWaits => !IsDue ? null
+    public string? WhyWaits => !IsDue
+        ? IsHeldByProcess ? "it has been alone, and its process has yet to learn that no other member has data" : null
         : _occupied.Count > 0
             ? $"it has the data of cluster {state.Cluster}, and {string.Join(" and ", _occupied.Select(Describe))}. Data is "
                 + "never merged: keep one node's, and start the others with empty data folders"
         : Others.Where(other => !_empty.Contains(other)).ToArray() is [_, ..] missing
             ? $"it has been alone, and waits for {string.Join(" and ", missing)} to start with the same members and without data"
         : null;
+
+    private bool IsHeldByProcess => state.Members.WasAlwaysAlone && !node.Settings.Attached.MayLeadAlone();
 
     private IEnumerable<NodeId> Others => node.Settings.Members.Select(member => member.Id).Where(id => id != node.Id);
 
@@ -57,7 +60,7 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
     public bool HoldsBack()
     {
         if (WhyWaits is not { } why) return false;
-        node.WarnOnce($"{node.Id} does not serve group {node.Settings.Group} yet: {why}.");
+        if (IsDue) node.WarnOnce($"{node.Id} does not serve group {node.Settings.Group} yet: {why}.");
         return true;
     }
 

@@ -21,6 +21,9 @@ internal sealed record NodeAttachments
     /// <summary>Whether a node of this cluster may begin an election now. It can follow a leader and vote in any case.</summary>
     public Predicate<ClusterId> MayCampaign { get; init; } = static _ => true;
 
+    /// <summary>Whether a node that has always been alone may campaign.</summary>
+    public Func<bool> MayLeadAlone { get; init; } = static () => true;
+
     public INodeKeys? Keys { get; init; }
 
     public string HowToSign { get; init; } = RaftSettings.SignLogOption;

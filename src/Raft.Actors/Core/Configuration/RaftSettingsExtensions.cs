@@ -17,6 +17,9 @@ internal static class RaftSettingsExtensions
     public static RaftSettings CampaigningIf(this RaftSettings settings, Predicate<ClusterId> mayCampaign) =>
         settings.Attach(settings.Attached with { MayCampaign = mayCampaign });
 
+    public static RaftSettings LeadingAloneIf(this RaftSettings settings, Func<bool> mayLeadAlone) =>
+        settings.Attach(settings.Attached with { MayLeadAlone = mayLeadAlone });
+
     /// <summary>For another state of the journal: what it lost, or null for nothing.</summary>
     public static RaftSettings With(this RaftSettings settings, string? journalLoss) =>
         settings.Attach(settings.Attached with { JournalLoss = journalLoss });

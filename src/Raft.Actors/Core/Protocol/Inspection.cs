@@ -88,6 +88,9 @@ public sealed record NodeStatus(
     /// </summary>
     public bool IsChangingMembers { get; init; }
 
+    /// <summary>Whether the group has never had another member. Only the node's own process learns it.</summary>
+    internal bool WasAlwaysAlone { get; init; }
+
     /// <summary>Whether the node was removed from the members. It then serves nothing and does not campaign.</summary>
     public bool IsRemoved { get; init; }
 

@@ -18,7 +18,11 @@ internal sealed partial record TypedPath(string Path, string? Warning = null)
     public static TypedPath Parse(string text, string root)
     {
         var meant = WithHome(TypedText.Clean(text));
-        var isClear = meant.Length > 0 && !Unexpanded().IsMatch(meant);
+        var flaw = meant.Length == 0 ? "is empty"
+            : Unexpanded().IsMatch(meant) ? "has a name that nothing has expanded"
+            : RestOfLine().IsMatch(meant) ? "goes on with a comment or another line"
+            : null;
+        var isClear = flaw is null;
         if (isClear && meant == text) return new(text);
         var shown = $"'{text.Replace("\r", "\\r", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)}'";
         if (IsInUse(System.IO.Path.Combine(root, text)))
@@ -28,8 +32,7 @@ internal sealed partial record TypedPath(string Path, string? Warning = null)
                 + $"If you meant {(isClear ? meant : "another path")}, stop the process and move it there.");
         return isClear
             ? new(meant)
-            : throw new FormatException(
-                $"{shown} {(meant.Length == 0 ? "is empty" : "has a name that nothing has expanded")}. Write the whole path.");
+            : throw new FormatException($"{(meant.Contains('\r') ? "It" : shown)} {flaw}. Write the whole path.");
     }
 
     private static string WithHome(string path) =>
@@ -50,6 +53,9 @@ internal sealed partial record TypedPath(string Path, string? Warning = null)
             return true;
         }
     }
+
+    [GeneratedRegex(@"\s#(?:\s|[A-Za-z])|[\r\n]")]
+    private static partial Regex RestOfLine();
 
     /// <summary>Matches <c>~user</c>, <c>$NAME</c>, <c>${NAME}</c>, <c>$(NAME)</c> and <c>%NAME%</c>.</summary>
     [GeneratedRegex(@"\A~|(?:\A|[/\\])(?:\$[A-Za-z_]|%\w+%)|\$[{(]")]

@@ -1,6 +1,5 @@
 using Akka;
 using Akka.Actor;
-using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;

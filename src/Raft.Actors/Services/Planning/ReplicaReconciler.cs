@@ -20,6 +20,7 @@ internal sealed class ReplicaReconciler
     private readonly RaftSettings _settings;
     private readonly ILoggingAdapter _log;
     private readonly Inquiries _inquiries;
+    private readonly SoleReplicas _sole;
     private readonly ConcurrentDictionary<GroupId, Replica> _replicas = new();
     private int _unlooked;
 
@@ -32,7 +33,7 @@ internal sealed class ReplicaReconciler
         IPlacedProcess process, RaftSettings settings, IRaftClient client, ILoggingAdapter log, Action<CatalogEntry> onChanged)
     {
         (_process, _settings, _log, _unlooked) = (process, settings, log, process.OfProgram.Count);
-        _inquiries = new Inquiries(process, settings);
+        (_inquiries, _sole) = (new Inquiries(process, settings), new SoleReplicas(process, settings, log));
         Follower = new CatalogFollower(process, settings, client, log, entry =>
         {
             onChanged(entry);
@@ -189,7 +190,8 @@ internal sealed class ReplicaReconciler
             first.Length > 0 || !_settings.IsPlacementOn ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
         RaftSettings Guarded(RaftSettings settings) => settings
             .OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)).WithRecovery(recovery ?? settings.Recovery)
-            .CampaigningIf(cluster => Campaigns?.Allows(entry.Id, cluster) != false);
+            .CampaigningIf(cluster => Campaigns?.Allows(entry.Id, cluster) != false)
+            .LeadingAloneIf(() => _sole.MayLead(replica.Entry));
         await _process.StartAsync(entry, first, Guarded).ConfigureAwait(false);
         (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
     }

@@ -153,11 +153,7 @@ public class BadStartTests
         await using (await Runner.StartNodeAsync(first))
             await CommandLine.WhenServedAsync("kv", "put", "colour", "red", "--node", first["RAFT_HTTP"]);
 
-        await ExpectAsync(
-            Failed,
-            "the journal belongs to a cluster of n1",
-            ["node"],
-            Node(data, ("RAFT_MEMBERS", $"n1=127.0.0.1:{RaftProcess.FreePorts(1)},n9=127.0.0.1:{RaftProcess.FreePorts(1)}")));
+        await ExpectAsync(Failed, "but raft.cluster-id is another", ["node"], Node(data, ("RAFT_CLUSTER_ID", "another")));
     }
 
     private static Dictionary<string, string> Node(TempFolder data, params (string Name, string Value)[] overrides)

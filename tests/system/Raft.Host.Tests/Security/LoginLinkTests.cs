@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.StateMachines.KeyValue.Access;
-using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http.Documents;
 using Raft.Programs.Configuration;

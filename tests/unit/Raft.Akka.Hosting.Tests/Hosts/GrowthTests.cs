@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
 using Raft.Hosting.Tests.Typed;
 
@@ -20,12 +21,15 @@ public sealed class GrowthTests : IDisposable
         _root.Dispose();
     }
 
-    [Fact]
-    public async Task A_sole_node_grows_to_three_with_its_data()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task A_sole_node_grows_to_three_with_its_data(bool wasPlaced, bool isPlaced)
     {
-        await using (var sole = await StartAsync()) await sole.Actors.Get<ICounter>("a").Add(2);
+        await using (var sole = await StartAsync(wasPlaced)) await sole.Actors.Get<ICounter>("a").Add(2);
 
-        var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(number => StartAsync($"NodeId=n{number}", Members)));
+        var nodes = await StartAllAsync(isPlaced);
         await using Service n2 = nodes[1], n3 = nodes[2];
         await using (var n1 = nodes[0])
         {
@@ -38,23 +42,33 @@ public sealed class GrowthTests : IDisposable
         Assert.Equal(4, await n2.Actors.Get<ICounter>("a").Add(1));
     }
 
-    [Fact]
-    public async Task Two_nodes_with_data_say_so_and_keep_it()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Two_nodes_with_data_say_so_serve_nothing_and_keep_it(bool wasPlaced, bool isPlaced)
     {
-        await using (var sole = await StartAsync()) await sole.Actors.Get<ICounter>("a").Add(1);
         string[] ofSecond = ["NodeId=n2", $"Members=n2=127.0.0.1:{_port + 1}"];
-        await using (var sole = await StartAsync(ofSecond)) await sole.Actors.Get<ICounter>("a").Add(20);
+        await using (var sole = await StartAsync(wasPlaced)) await sole.Actors.Get<ICounter>("a").Add(1);
+        await using (var sole = await StartAsync(wasPlaced, ofSecond)) await sole.Actors.Get<ICounter>("a").Add(20);
 
-        var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(number => StartAsync($"NodeId=n{number}", Members)));
-        await using (Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2]) await _log.WithAsync("Data is never merged");
+        var nodes = await StartAllAsync(isPlaced, "Client:RequestTimeout=3s", "Actors:StartTimeout=1s");
+        await using (Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2])
+        {
+            await _log.WithAsync("Data is never merged");
+            await Assert.ThrowsAnyAsync<RaftClientException>(async () => await n1.Actors.Get<ICounter>("a").Count());
+        }
 
-        await using Service first = await StartAsync(), second = await StartAsync(ofSecond);
+        await using Service first = await StartAsync(wasPlaced), second = await StartAsync(wasPlaced, ofSecond);
         Assert.Equal((1, 20), (await first.Actors.Get<ICounter>("a").Count(), await second.Actors.Get<ICounter>("a").Count()));
     }
 
-    private Task<Service> StartAsync(params string[] settings)
+    private Task<Service[]> StartAllAsync(bool isPlaced, params string[] settings) =>
+        Task.WhenAll(Enumerable.Range(1, 3).Select(number => StartAsync(isPlaced, [$"NodeId=n{number}", Members, .. settings])));
+
+    private Task<Service> StartAsync(bool isPlaced, params string[] settings)
     {
-        var builder = Service.Builder(_root, "Production", settings);
+        var builder = Service.Builder(_root, "Production", [$"Placement={isPlaced}", .. settings]);
         builder.Logging.AddProvider(_log);
         return Service.StartAsync(builder.UseRaft(raft => raft.AddActors(actors => actors.Add<Counter>())).Build());
     }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Raft.Hosting.Tests.Typed;
 
@@ -46,6 +47,25 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
+    public async Task A_health_middleware_and_a_route_below_our_path_stay_the_applications()
+    {
+        var builder = Builder();
+        builder.Services.AddHealthChecks().AddCheck("stock", () => HealthCheckResult.Unhealthy());
+        var app = builder.Build();
+        app.UseHealthChecks("/health/ready");
+        app.MapGet("/raft/prices", () => "cheap");
+        app.MapGet("/{shop}/{item}", (string shop, string item) => Results.NotFound());
+        await using var service = await Service.StartAsync(app);
+
+        using var ready = await service.Http.GetAsync("/health/ready");
+
+        Assert.Equal("Unhealthy", await ready.Content.ReadAsStringAsync());
+        Assert.Equal(HttpStatusCode.OK, (await service.Http.GetAsync("/health/live")).StatusCode);
+        Assert.Equal("cheap", await service.Http.GetStringAsync("/raft/prices"));
+        Assert.Contains("<html", await service.Http.GetStringAsync("/raft/"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Temporary_nodes_share_nothing_and_leave_nothing()
     {
         Task<Service> StartAsync()
@@ -69,7 +89,7 @@ public sealed class GuestTests : IDisposable
         var folders = Directory.GetDirectories(Path.Combine(_root.Path, "data"));
 
         Assert.Contains("n1", folders.Select(Path.GetFileName));
-        Assert.All(folders, folder => Assert.Equal("*\n", File.ReadAllText(Path.Combine(folder, ".gitignore"))));
+        Assert.All(folders, folder => Assert.Contains("*", File.ReadAllLines(Path.Combine(folder, ".gitignore"))));
     }
 
     [Fact]

@@ -27,6 +27,8 @@ public sealed class SettingsTests
     [InlineData("Api:Path=/", "Raft:Api:Path is '/'; it must be a path such as /raft, or off.")]
     [InlineData("Api:Token= Api:AllowChanges=true", "Raft:Api:Token is empty, and Raft:Api:AllowChanges is on.")]
     [InlineData("Api:Hosts=shop.example.com/raft", "Raft:Api:Hosts has 'shop.example.com/raft'; use host names")]
+    [InlineData("Api:Token=${OPERATOR_TOKEN_FROM_THE_VAULT}", "Raft:Api:Token is a placeholder that nothing has replaced.")]
+    [InlineData("Data=store\t#checked", "Raft:Data is wrong: ")]
     [InlineData("Name=my.shop", "Raft:Name is 'my.shop'; use 1 to 64 letters, digits and dashes.")]
     public void A_wrong_setting_gets_one_sentence(string settings, string why) =>
         Assert.StartsWith(why, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message, StringComparison.Ordinal);
@@ -65,13 +67,20 @@ public sealed class SettingsTests
 
     [Fact]
     public void A_list_that_the_shell_has_split_is_refused() => Assert.Throws<RaftConfigurationException>(
-        () => StraySettings.RequireWholeLists(["--Raft:Members", "n1=localhost:1,", "n2=localhost:2"]));
+        () => StraySettings.RequireWholeOptions(["--Raft:Members", "n1=localhost:1,", "n2=localhost:2"]));
 
     [Fact]
-    public void A_variable_of_the_raft_program_is_refused_with_its_counterpart() => Assert.EndsWith(
-        "Set Raft__NodeId instead.",
-        Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireNoVariables(
-            new ConfigurationBuilder().AddCommandLine(["--RAFT_NODE_ID=n2"]).Build())).Message,
+    public void An_option_without_a_value_is_refused() =>
+        Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:CreateToken"]));
+
+    [Theory]
+    [InlineData("RAFT_NODE_ID", "Raft__NodeId")]
+    [InlineData("RAFT_API_TOKEN", "Raft__Api__Token")]
+    [InlineData("Raft.Data", "Raft__Data")]
+    public void A_setting_outside_the_section_is_refused_with_its_counterpart(string key, string variable) => Assert.EndsWith(
+        $"the variable {variable}, instead.",
+        Assert.Throws<RaftConfigurationException>(
+            () => StraySettings.RequireNoVariables(new ConfigurationBuilder().AddCommandLine([$"--{key}=x"]).Build())).Message,
         StringComparison.Ordinal);
 
     [Fact]

@@ -71,6 +71,14 @@ public sealed class LostStateTests
     }
 
     [Fact]
+    public void Extension_data_may_hold_only_what_it_would_be_read_as()
+    {
+        Codec.Write(new Extensible { More = { ["count"] = JsonSerializer.SerializeToElement(5) } });
+
+        Assert.Throws<ActorDefinitionException>(() => Codec.Write(new Extensible { More = { ["count"] = 5 } }));
+    }
+
+    [Fact]
     public void A_command_that_changes_a_collection_in_a_field_of_the_actor_fails()
     {
         ActorFields.RequireNoState(typeof(Hoarder));
@@ -163,5 +171,11 @@ public sealed class LostStateTests
         }
 
         public void Hoard() => _seen["a"].Add(1);
+    }
+
+    private sealed class Extensible
+    {
+        [JsonExtensionData]
+        public Dictionary<string, object> More { get; set; } = [];
     }
 }
