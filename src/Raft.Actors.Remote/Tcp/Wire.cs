@@ -27,7 +27,7 @@ internal sealed class Wire(Socket socket) : IDisposable
     public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
 
     /// <summary>The bytes.</summary>
-    public Stream Stream { get; private set; } = new NetworkStream(socket, ownsSocket: true);
+    public Stream Stream { get; private set; } = new PollingStream(socket);
 
     /// <summary>The name that the peer has proven; null without TLS.</summary>
     public PeerName? Name { get; private set; }
