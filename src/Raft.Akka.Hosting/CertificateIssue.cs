@@ -28,7 +28,8 @@ internal static class CertificateIssue
             for (var number = 1; number <= MaxReplicas; number++) RaftCertificates.Issue(authority, name, $"n{number}", folder);
         }
 
-        PrivateFolder.Mark(authority);
+        PrivateFolder.MarkKeys(authority);
+        PrivateFolder.MarkKeys(folder);
         Console.WriteLine($"New certificates are in {folder}. Keep {authority}, which has the key of their CA, off the nodes.");
         Environment.Exit(0);
     }

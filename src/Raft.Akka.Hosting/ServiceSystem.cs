@@ -114,7 +114,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             foreach (var warning in settings.Warnings) log.Doubtful(warning);
             var journal = JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
-            PrivateFolder.Mark(settings.OwnCertificates);
+            PrivateFolder.MarkKeys(settings.OwnCertificates);
             if (journal is null || raft.ActorsNameIn(settings) is not { } actors) return;
             if (ForgottenData.WhyActorsAreOverlooked(started, journal, actors) is not { } why) return;
 

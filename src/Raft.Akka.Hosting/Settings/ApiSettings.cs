@@ -47,7 +47,8 @@ internal sealed class ApiSettings
     {
         // The setter checks the token, which would otherwise fail only when the server starts.
         _ = new RaftEndpointOptions { Token = Token };
-        if (Token is ['$', '{', .., '}'] or ['$', '(', .., ')'] or ['{', '{', .., '}'] or ['%', .., '%'] or ['<', .., '>'])
+        if (Token is ['$' or '{', '{', .., '}'] or ['$' or '@', .., ')'] or ['#', '{', .., '#'] or ['%', .., '%']
+            or ['<', .., '>'])
             throw read.Wrong("Api:Token", "is a placeholder that nothing has replaced. Give it a secret value.");
         if (AllowChanges && !HasToken && _hasEmptyToken)
             throw read.Wrong(

@@ -43,6 +43,8 @@ internal sealed class ServiceSettings
 
         read.RequireKnown();
         if (isComplete) Check(read);
+        if (Data.StartsWith(Path.Combine(root, "wwwroot"), StringComparison.OrdinalIgnoreCase))
+            read.Warnings.Add("Raft:Data is below wwwroot, from where the application may serve all data and keys. Move it.");
         Warnings = read.Warnings;
     }
 

@@ -31,20 +31,36 @@ internal sealed class ApplicationPaths(IServiceProvider services)
     /// Middleware such as <c>UseHealthChecks</c> is not listed anywhere. So a copy of a request goes through the pipeline, with
     /// an endpoint that keeps it from the application's routes.
     /// </summary>
-    public async Task<bool> HasMiddlewareForAsync(HttpContext http, RequestDelegate pipeline)
+    public async Task<PathOwner> FindOwnerAsync(HttpContext http, RequestDelegate pipeline)
     {
-        if (!HasRouting) return false;
+        if (!HasRouting) return PathOwner.None;
         var scope = services.CreateAsyncScope();
         await using var disposal = scope.ConfigureAwait(false);
-        var (probe, asked, hasPassed) = (new DefaultHttpContext { RequestServices = scope.ServiceProvider }, http.Request, false);
+        var (probe, asked) = (new DefaultHttpContext { RequestServices = scope.ServiceProvider }, http.Request);
+        PathOwner? reached = null;
         (probe.Request.Method, probe.Request.Scheme, probe.Request.Host) = (HttpMethods.Get, asked.Scheme, asked.Host);
         (probe.Request.PathBase, probe.Request.Path) = (asked.PathBase, asked.Path);
         probe.Connection.RemoteIpAddress = http.Connection.RemoteIpAddress;
         probe.Connection.LocalPort = http.Connection.LocalPort;
-        probe.SetEndpoint(OpenEndpoint(_ => Task.FromResult(hasPassed = true)));
+        probe.SetEndpoint(OpenEndpoint(_ =>
+        {
+            reached = probe.Request.PathBase == asked.PathBase ? PathOwner.None : PathOwner.Branch;
+            return Task.CompletedTask;
+        }));
         var passing = Task.Run(() => pipeline(probe));
         await passing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return passing.IsCompletedSuccessfully && !hasPassed
+        var isAnswered = passing.IsCompletedSuccessfully
             && probe.Response.StatusCode is StatusCodes.Status200OK or StatusCodes.Status503ServiceUnavailable;
+        return reached ?? (isAnswered ? PathOwner.Middleware : PathOwner.None);
     }
+}
+
+/// <summary>What of the application takes a path, apart from its routes.</summary>
+internal enum PathOwner
+{
+    None,
+    Middleware,
+
+    /// <summary>A pipeline that <c>Map</c> has added, with routes of its own.</summary>
+    Branch,
 }

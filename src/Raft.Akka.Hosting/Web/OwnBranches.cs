@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Raft.Hosting.Web;
 
@@ -28,15 +29,16 @@ internal sealed class OwnBranches(IApplicationBuilder app)
     /// <summary>Takes the requests for some paths, unless a route or a middleware of the application answers them.</summary>
     public void AddUnlessAnswered(string[] paths, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map)
     {
-        var (pipeline, answered) = (Build(map), new ConcurrentDictionary<(string, bool), Task<bool>>());
+        var (pipeline, answered) = (Build(map), new ConcurrentDictionary<(string, bool), Task<PathOwner>>());
         async Task AnswerAsync(string path, HttpContext http, RequestDelegate next)
         {
             var key = (path, http.Request.IsHttps);
-            var isTheirs = await answered.GetOrAdd(key, _ => _taken.HasMiddlewareForAsync(http, next)).ConfigureAwait(false);
+            var owner = await answered.GetOrAdd(key, _ => _taken.FindOwnerAsync(http, next)).ConfigureAwait(false);
 
-            // The middleware may answer only for a while, as during maintenance.
-            if (isTheirs) http.SetEndpoint(ApplicationPaths.OpenEndpoint(Leading(pipeline)));
-            await (isTheirs ? next(http) : pipeline(http)).ConfigureAwait(false);
+            // A middleware may answer only for a while, as during maintenance.
+            if (owner == PathOwner.Middleware) http.SetEndpoint(ApplicationPaths.OpenEndpoint(Leading(pipeline)));
+            if (owner == PathOwner.Branch) http.Features.Set(_taken);
+            await (owner == PathOwner.None ? pipeline(http) : next(http)).ConfigureAwait(false);
         }
 
         app.Use((http, next) => paths.FirstOrDefault(one => http.Request.Path == one) is { } path && !_taken.HasRouteFor(path)
@@ -54,7 +56,11 @@ internal sealed class OwnBranches(IApplicationBuilder app)
         if (!app.Properties.TryGetValue(RoutesProperty, out var found) || found is not IEndpointRouteBuilder routes) return;
         _taken.HasRouting = true;
         foreach (var (pattern, order, pipeline) in _routes)
-            routes.Map(pattern, Leading(pipeline)).WithOrder(order).WithMetadata(_taken).ExcludeFromDescription().ShortCircuit();
+        {
+            var unlessLeft = new RouteValueDictionary { ["raft"] = new UnlessLeft() };
+            routes.Map(RoutePatternFactory.Parse(pattern, defaults: null, unlessLeft), Leading(pipeline))
+                .WithOrder(order).WithMetadata(_taken).ExcludeFromDescription().ShortCircuit();
+        }
     }
 
     /// <summary>A branch routes a request only if that has no endpoint yet.</summary>
@@ -67,4 +73,13 @@ internal sealed class OwnBranches(IApplicationBuilder app)
 
     private RequestDelegate Build(Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
         app.New().UseRouting().UseEndpoints(routes => map(routes).WithMetadata(_taken).ExcludeFromDescription()).Build();
+
+    /// <summary>Keeps our routes from a request that was left to a branch of the application.</summary>
+    private sealed class UnlessLeft : IRouteConstraint
+    {
+        public bool Match(
+            HttpContext? httpContext, IRouter? route, string routeKey, RouteValueDictionary values,
+            RouteDirection routeDirection) =>
+            httpContext?.Features.Get<ApplicationPaths>() is null;
+    }
 }

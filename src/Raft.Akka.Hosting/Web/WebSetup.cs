@@ -38,10 +38,10 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
     {
         var (services, branches) = (app.ApplicationServices, new OwnBranches(app));
         var settings = BuiltSettings.Of(services);
-        if (!settings.IsClient && settings.Api.Path is { } api)
-            branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings, services)));
         if (settings.Api.HealthPath is { } health)
             branches.AddUnlessAnswered([$"{health}/live", $"{health}/ready"], routes => routes.MapRaftHealthChecks(health));
+        if (!settings.IsClient && settings.Api.Path is { } api)
+            branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings, services)));
         app.Use(FailedCalls.AnswerAsync).Use(WebUser.PassAsync);
         next(app);
         branches.AddToRoutes();

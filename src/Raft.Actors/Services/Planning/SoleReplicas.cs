@@ -46,8 +46,8 @@ internal sealed class SoleReplicas(IPlacedProcess process, RaftSettings settings
             return reports.All(report => report is { HasLooked: true });
         if (_reported.TryAdd(entry.Id, true))
             log.Warning(
-                "{Node} does not serve group {Group}, of which {Other} has data too. Data is never merged: keep one node's, and "
-                + "start the others with empty data folders.",
+                "{Node} does not serve group {Group}, of which {Other} has data too. Data is never merged: start one of the "
+                + "two with an empty data folder. Empty no further node until the system group has readmitted that one.",
                 settings.NodeId, entry.Name, rival.Node);
         return false;
     }

@@ -66,6 +66,27 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
+    public async Task A_branch_with_routes_of_its_own_keeps_the_health_paths()
+    {
+        var app = Builder().Build();
+        app.MapGet("/", () => "shop");
+        app.Map("/health", (IApplicationBuilder branch) =>
+            branch.UseRouting().UseEndpoints(routes => routes.MapGet("/ready", () => Results.StatusCode(503))));
+        await using var service = await Service.StartAsync(app);
+        await service.Actors.Get<ICounter>("a").Add(1);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await service.Http.GetAsync("/health/ready")).StatusCode);
+    }
+
+    [Fact]
+    public async Task The_health_paths_may_be_below_the_path_of_the_api()
+    {
+        await using var service = await Service.StartAsync(Builder("Api:HealthPath=/raft").Build());
+
+        Assert.Equal(HttpStatusCode.OK, (await service.Http.GetAsync("/raft/live")).StatusCode);
+    }
+
+    [Fact]
     public async Task Temporary_nodes_share_nothing_and_leave_nothing()
     {
         Task<Service> StartAsync()
@@ -89,7 +110,8 @@ public sealed class GuestTests : IDisposable
         var folders = Directory.GetDirectories(Path.Combine(_root.Path, "data"));
 
         Assert.Contains("n1", folders.Select(Path.GetFileName));
-        Assert.All(folders, folder => Assert.Contains("*", File.ReadAllLines(Path.Combine(folder, ".gitignore"))));
+        Assert.All(folders, folder => Assert.Contains(
+            Path.GetFileName(folder) == "certs" ? "ca-key.pem" : "*", File.ReadAllLines(Path.Combine(folder, ".gitignore"))));
     }
 
     [Fact]
