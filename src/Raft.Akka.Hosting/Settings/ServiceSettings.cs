@@ -102,8 +102,12 @@ internal sealed class ServiceSettings
     /// <param name="root">The folder at which relative paths begin.</param>
     /// <param name="isComplete">False if further sources may follow, so that the values need not fit together yet.</param>
     /// <exception cref="RaftConfigurationException">A key is unknown, or a value is wrong.</exception>
-    public static ServiceSettings Read(IConfiguration configuration, string root, bool isComplete = true) =>
-        new(new SectionReader(configuration, Section), root, isComplete);
+    public static ServiceSettings Read(IConfiguration configuration, string root, bool isComplete = true)
+    {
+        var read = new SectionReader(configuration, Section);
+        read.Warnings.AddRange(StraySettings.Warnings(configuration));
+        return new(read, root, isComplete);
+    }
 
     /// <summary>Returns the settings of a sole node in a folder, whatever the configuration says about the cluster.</summary>
     public static ServiceSettings ReadAlone(IConfiguration configuration, string folder)

@@ -10,21 +10,19 @@ internal static class StraySettings
     /// <summary>The keys that <c>raft</c> lacks, and without which a service would be open or store elsewhere.</summary>
     private static readonly string[] OfService = ["Data", "SignLog", "Postgres", "Api:Token", "Api:CreateToken", "Api:Path"];
 
-    /// <exception cref="RaftConfigurationException">One is set, and the section lacks its counterpart.</exception>
+    /// <summary>Without these, a node would take another place than it was meant to.</summary>
+    private static readonly string[] OfIdentity = ["NodeId", "Members", "BootstrapExpect", "ClusterId"];
+
+    /// <exception cref="RaftConfigurationException">One is set that a service must not do without.</exception>
     public static void RequireNoVariables(IConfiguration configuration)
     {
-        var read = new SectionReader(configuration, ServiceSettings.Section);
-        var keys = Setting.All.Where(setting => setting.Key != "raft.group")
-            .Select(setting => ServiceSettings.NameOf(setting.Key)).Concat(OfService)
-            .ToLookup(key => LettersOf(ServiceSettings.Section + key));
-        foreach (var outside in configuration.GetChildren().Where(one => !string.IsNullOrWhiteSpace(one.Value)))
-        {
-            if (keys[LettersOf(outside.Key)].FirstOrDefault() is { } key && read.List(key).Length == 0)
-                throw new RaftConfigurationException(
-                    $"A service does not read {outside.Key}. Set Raft:{key}, or the variable "
-                    + $"Raft__{key.Replace(":", "__", StringComparison.Ordinal)}, instead.");
-        }
+        foreach (var stray in Find(configuration, OfService.Concat(OfIdentity))) throw new RaftConfigurationException(stray);
     }
+
+    /// <summary>Returns a warning for each that is set. A variable may be meant for <c>raft</c> in the same shell.</summary>
+    public static IEnumerable<string> Warnings(IConfiguration configuration) => Find(
+        configuration,
+        Setting.All.Where(setting => setting.Key != "raft.group").Select(setting => ServiceSettings.NameOf(setting.Key)));
 
     /// <exception cref="RaftConfigurationException">One lacks its value, or the shell has split a list.</exception>
     public static void RequireWholeOptions(IReadOnlyList<string> arguments)
@@ -40,6 +38,17 @@ internal static class StraySettings
                 throw new RaftConfigurationException(
                     $"{option[0]} ends before '{arguments[next]}'. Write the list with commas and without spaces.");
         }
+    }
+
+    private static IEnumerable<string> Find(IConfiguration configuration, IEnumerable<string> keys)
+    {
+        var read = new SectionReader(configuration, ServiceSettings.Section);
+        var named = keys.ToLookup(key => LettersOf(ServiceSettings.Section + key));
+        return from outside in configuration.GetChildren()
+               from key in named[LettersOf(outside.Key)].Take(1)
+               where !string.IsNullOrWhiteSpace(outside.Value) && read.List(key).Length == 0
+               select $"A service does not read {outside.Key}. Set Raft:{key}, or the variable "
+                   + $"Raft__{key.Replace(":", "__", StringComparison.Ordinal)}, instead.";
     }
 
     private static string LettersOf(string key) => string.Concat(key.Where(char.IsLetterOrDigit)).ToUpperInvariant();

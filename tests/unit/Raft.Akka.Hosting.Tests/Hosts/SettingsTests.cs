@@ -70,6 +70,19 @@ public sealed class SettingsTests
         () => StraySettings.RequireWholeOptions(["--Raft:Members", "n1=localhost:1,", "n2=localhost:2"]));
 
     [Fact]
+    public void A_variable_that_only_tunes_the_raft_program_gets_a_warning()
+    {
+        var configuration = new ConfigurationBuilder().AddCommandLine(["--RAFT_ELECTION_TIMEOUT_MAX=4s"]).Build();
+
+        StraySettings.RequireNoVariables(configuration);
+
+        Assert.Contains(
+            "Set Raft:ElectionTimeoutMax",
+            Assert.Single(ServiceSettings.Read(configuration, "/app").Warnings),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_option_without_a_value_is_refused() =>
         Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:CreateToken"]));
 

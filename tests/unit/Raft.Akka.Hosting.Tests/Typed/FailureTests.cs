@@ -94,6 +94,10 @@ public sealed class FailureTests
         await Assert.ThrowsAsync<ActorRefusedException>(() => gate.Stage(refuses: true));
 
         Assert.Equal(1, await gate.Stage(refuses: false));
+
+        // Now the actor exists, and its object could be kept.
+        await Assert.ThrowsAsync<ActorRefusedException>(() => gate.Stage(refuses: true));
+        Assert.Equal(1, await gate.Stage(refuses: false));
     });
 
     private static ActorSimulation Host() =>
