@@ -15,7 +15,8 @@ internal static class ShapeRecorder
         if (change.HasShape && job.Scheduler.Shapes.LacksProgram)
             change.Shapes.Add(
                 new StoredShape(
-                    job.Scheduler.Catalog.Shapes.Kinds.Program.Stored) { Since = job.UtcNow.ToUnixTimeMilliseconds() });
+                    job.Scheduler.Catalog.Shapes.Kinds.Program.Stored)
+                { Since = job.UtcNow.ToUnixTimeMilliseconds() });
         for (var i = 0; i < actions?.Count; i++)
         {
             var written = (WrittenAction)actions[i];
