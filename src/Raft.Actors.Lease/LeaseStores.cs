@@ -63,7 +63,7 @@ internal static class LeaseStores
         var groups = RaftGroups.Get(system);
         var (directory, kind) = address.Contacts.Length > 0
             ? (new NodeDirectory(RaftMember.ParseList(address.Contacts)), ContactKind.Listed)
-            : (groups.NodesOfCluster!, ContactKind.AllKnown);
+            : (groups.Runtime.Starter.NodesOfCluster!, ContactKind.AllKnown);
         var settings = new ClientSettings(RaftConfig.ForGroup(system.Settings.Config, address.Group));
         var nodes = new GroupNodes(system, address.Group, directory, new OwnCluster(settings.ClusterId));
         return RaftClient.Create(system, () => [.. nodes.All], settings, kind, nodes.Cluster);

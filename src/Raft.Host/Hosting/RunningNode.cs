@@ -52,7 +52,7 @@ internal sealed class RunningNode : IRunningSystem
             var halted = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
             node.System.ActorOf(Props.Create(() => new HaltListener(node.Self.Id, halted)));
             var names = new KnownNames(node.Data.Folder, node.KnownMembers, new HostPort(node.Self.Host, node.Self.Port));
-            if (RaftGroups.Get(node.System).NodesOfCluster is { } directory) names.Guard(directory);
+            if (RaftGroups.Get(node.System).Runtime.Starter.NodesOfCluster is { } directory) names.Guard(directory);
             await node.StartAsync().ConfigureAwait(false);
             tools?.Invoke(node.System, node.Group, node.Client);
             var joined = AkkaMembership.Join(node.System, Joining(node, names, former));

@@ -65,6 +65,9 @@ internal sealed record ActorHost
     /// <summary>Returns the name of one of the first groups; null if no slots can move.</summary>
     public Func<int, string>? NameOfGroup { get; init; }
 
+    /// <summary>Adds to the number of stored actors whose affinity keys are still to be checked. Thread-safe.</summary>
+    public Action<int> CountUnchecked { get; init; } = _ => { };
+
     public MoveLimits MoveLimits { get; init; } = MoveLimits.Default;
 
     /// <summary>The services for the constructors of actors.</summary>

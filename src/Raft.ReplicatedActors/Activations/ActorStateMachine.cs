@@ -43,7 +43,11 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure, ActorHost? host = null)
     {
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
-        var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
+        var placement = new PlacementCheck(catalog, _host.Group)
+        {
+            RunElsewhere = check => _host.Runner.Resume(check),
+            CountUnchecked = _host.CountUnchecked,
+        };
         _store = new ActorStore(catalog, recent) { Placement = placement };
         _restoration = new Restoration(_store, _host, catalog);
         _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)

@@ -21,6 +21,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>A smaller message is not near any sensible limit.</summary>
     private const int LargeBytes = 512;
 
+    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100);
+
     private volatile bool _hasReachedLeader;
 
     public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
@@ -129,7 +131,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             }
             catch (RaftClientException)
             {
-                // The group has no leader yet, for which the client has waited.
+                // The client has waited for a leader, but a group that is full or overloaded refuses at once.
+                await router.PauseAsync(StartPause).ConfigureAwait(false);
             }
         }
     }

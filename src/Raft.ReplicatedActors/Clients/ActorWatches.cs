@@ -33,8 +33,8 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
     public Func<TimeSpan, CancellationToken, Task> PauseAsync { get; init; } = Pause.ForAsync;
 
     /// <summary>Subscriptions leave half of a client's requests to calls.</summary>
-    public static ActorWatches For(ClientSettings client, Func<TimeSpan> clock) =>
-        new(Math.Max(1, client.MaxPendingRequests / 2), clock);
+    public static ActorWatches For(ClientSettings client, Func<TimeSpan> clock, Func<TimeSpan, CancellationToken, Task> pause) =>
+        new(Math.Max(1, client.MaxPendingRequests / 2), clock) { PauseAsync = pause };
 
     /// <inheritdoc cref="IActorClient.GetPositionAsync{TActor}"/>
     public async Task<EventPosition> GetPositionAsync(EventCursor cursor, AskGroup ask, CancellationToken cancellationToken)

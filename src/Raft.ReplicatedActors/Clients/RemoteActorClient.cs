@@ -36,7 +36,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     {
         (_service, _connect, _clock) = (service, connect, clock);
         _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
-        _watches = ActorWatches.For(settings, clock);
+        _watches = ActorWatches.For(settings, clock, Pause.ForAsync);
         _retry = new SlotRetryOptions(settings.RequestTimeout, clock, Pause.ForAsync);
     }
 

@@ -25,12 +25,6 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
     /// <summary>The group that gets the next attempt, or has answered.</summary>
     public int Group { get; private set; } = router.Routes.Owners.OwnerOf(slot);
 
-    public static Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        IRaftClient group, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
-        key is { } repeatable
-            ? ProposeWithKeyAsync(group, command, repeatable, cancellationToken)
-            : group.ProposeAsync(command.ToByteArray(), cancellationToken);
-
     /// <summary>
     /// A key stays in the group that has applied its command. So a command with a key visits each former owner that may still
     /// remember it, and its bytes stay the same.
@@ -46,8 +40,10 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
             {
                 try
                 {
-                    var applied = await ProposeAsync(router.ClientOf(Group), command, key, cancellationToken)
-                        .ConfigureAwait(false);
+                    var group = router.ClientOf(Group);
+                    var applied = await (key is { } repeatable
+                        ? ProposeWithKeyAsync(group, command, repeatable, cancellationToken)
+                        : group.ProposeAsync(command.ToByteArray(), cancellationToken)).ConfigureAwait(false);
                     OnAnswered();
                     return applied;
                 }

@@ -9,10 +9,10 @@ namespace Raft.ReplicatedActors.Clients;
 /// <summary>Sends requests to the groups that have their slots. Thread-safe.</summary>
 /// <param name="count">The number of first groups.</param>
 /// <param name="clientOf">Returns the client of a group.</param>
-/// <param name="retry">How to wait for slots that are moving; null if this process reaches only the first groups.</param>
-internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
+/// <param name="retry">How to wait for slots that are moving.</param>
+internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, SlotRetryOptions retry)
 {
-    public Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
+    public Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions retry)
         : this(new GroupCount(groups), clientOf, retry)
     {
     }
@@ -28,31 +28,25 @@ internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, 
     public IEnumerable<int> Owners =>
         Routes.Owners.OwnersIn(SlotRange.All(Groups)).Select(run => run.Owner).Union(Enumerable.Range(0, Groups)).Order();
 
-    /// <summary>Returns a router that reaches only the first groups.</summary>
-    public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], retry: null);
-
+    /// <summary>Waits on the clock of the process.</summary>
+    public Task PauseAsync(TimeSpan time) => retry.Pause(time, CancellationToken.None);
     public IRaftClient ClientOf(int group) => clientOf(group);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => retry is null
-        ? Route.ProposeAsync(clientOf(Slot.FirstOwnerOf(slot)), command, key, cancellationToken)
-        : new Route(this, retry, slot).ProposeAsync(command, key, cancellationToken);
+        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
+        new Route(this, retry, slot).ProposeAsync(command, key, cancellationToken);
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         int slot, ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        retry is null
-            ? clientOf(Slot.FirstOwnerOf(slot)).QueryAsync(query, consistency, cancellationToken)
-            : new Route(this, retry, slot).QueryAsync(query, consistency, cancellationToken);
+        new Route(this, retry, slot).QueryAsync(query, consistency, cancellationToken);
 
     /// <summary>Asks a query, and also returns the group that has answered.</summary>
     public async Task<(int Group, Answered<ReadOnlyMemory<byte>> Answered)> LocateAsync(
         int slot, ActorQuery query, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var (route, bytes) = (retry is null ? null : new Route(this, retry, slot), query.ToByteArray());
-        var asked = route?.QueryAsync(bytes, consistency, cancellationToken)
-            ?? QueryAsync(slot, bytes, consistency, cancellationToken);
-        var answered = await asked.ConfigureAwait(false);
-        return (route?.Group ?? Slot.FirstOwnerOf(slot), answered);
+        var route = new Route(this, retry, slot);
+        var answered = await route.QueryAsync(query.ToByteArray(), consistency, cancellationToken).ConfigureAwait(false);
+        return (route.Group, answered);
     }
 
     /// <summary>Asks groups until each of some slots was in a group when that answered.</summary>
@@ -64,20 +58,19 @@ internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, 
     public async Task<List<(int Group, T Answer, List<SlotRange> Slots)>> CoverAsync<T>(
         List<SlotRange> wanted, Func<int, Task<(T Answer, GroupSlots? Slots)>> ask, CancellationToken cancellationToken)
     {
-        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), retry?.Begin());
+        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), retry.Begin());
         for (var asked = OwnersOf(wanted); asked.Length > 0;)
         {
             var answered = await Task.WhenAll(asked.Select(ask)).ConfigureAwait(false);
             foreach (var (group, (answer, slots)) in asked.Zip(answered))
             {
-                if (slots is not null && retry is not null) Routes.Learn(slots);
+                if (slots is not null) Routes.Learn(slots);
                 (var here, wanted) = Divide(wanted, group, slots);
                 if (here.Count > 0) answers.Add((group, answer, here));
             }
 
-            if (wanted.Count > 0 && wait is null) throw new RequestRefusedException(Redirects.Sentence);
             var (before, now) = (asked, OwnersOf(wanted));
-            if (now.Length > 0 && !now.Except(before).Any()) await wait!.PauseAsync(cancellationToken).ConfigureAwait(false);
+            if (now.Length > 0 && !now.Except(before).Any()) await wait.PauseAsync(cancellationToken).ConfigureAwait(false);
             asked = now;
         }
 

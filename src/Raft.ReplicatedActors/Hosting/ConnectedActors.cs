@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -21,7 +22,7 @@ internal sealed class ConnectedActors : IExtension
 
     private ConnectedActors(ExtendedActorSystem system)
     {
-        _hostsActors = system.Settings.Setup.Get<ReplicatedActorsSetup>().HasValue;
+        _hostsActors = system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } own && ActorSet.In([own.Value]).Any();
         if (system.Settings.Setup.Get<ConnectedActorsSetup>() is not { HasValue: true } setup) return;
         system.Settings.InjectTopLevelFallback(RaftConfig.Reference);
         foreach (var (name, service) in setup.Value.Services) _clients.Add(name, Connect(system, name, service));

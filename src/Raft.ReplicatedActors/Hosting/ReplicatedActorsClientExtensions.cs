@@ -55,7 +55,7 @@ public static class ReplicatedActorsClientExtensions
             {
                 // The client's address would have replaced the one that the node has among the members.
                 if (builder.IsNode() != wasNode) throw Refusal("Call it after WithRaft and WithReplicatedActors.");
-                if (builder.Setups.OfType<ReplicatedActorsSetup>().Any(hosted => hosted.Actors.ContainsKey(name)))
+                if (ActorSet.In(builder.Setups.OfType<RaftSetup>()).Any(hosted => hosted.Name == name))
                     throw Refusal($"This process hosts the actors {name}, so it has their client already. Remove the call.");
                 ConnectedActors.Get(system);
             });

@@ -2,15 +2,10 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
 using Raft.Actors.Hosting;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
-using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
-using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Slots;
-using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -56,22 +51,11 @@ public static class ReplicatedActorsExtensions
     internal static AkkaConfigurationBuilder WithReplicatedActors(
         this AkkaConfigurationBuilder builder, string name, ReplicatedActorsOptions options)
     {
-        var actors = new NamedActors(name, options.ToCatalog(options.IsGroupsUnset), options.Receivers)
-        {
-            Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
-            MaxGroups = options.MaxGroups,
-            SplitAtBytes = options.SplitAtBytes,
-            SplitAfter = options.SplitAfter,
-            StartTime = options.StartTimeout,
-        };
-        if (!builder.SetupOfActors().Add(actors))
+        var set = new ActorSet(options.ToActors(name, options.ToCatalog(options.IsGroupsUnset)), options);
+        ActorSet[] others = [.. ActorSet.In(builder.Setups.OfType<RaftSetup>())];
+        if (others.Any(other => other.Name == name))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
-        var set = new NamedSet(name, (services, number) => NewMachine(services, actors, number, options), HasCalls: true)
-        {
-            Unset = !options.IsGroupsUnset ? null : new UnsetCount(
-                OnAllFound: () => actors.Count.Assume(GroupCount.FormerDefault),
-                async (system, stop) => await HostedActors.Get(system).CountGroupsAsync(name, stop).ConfigureAwait(false) > 1),
-        };
+        if (others.Length == 0) builder.StartActors((system, _) => ActorSet.StartAsync(system));
         for (var number = 0; number < options.Groups; number++) builder.WithRaft(set, number, options.Raft);
         return builder;
     }
@@ -85,81 +69,17 @@ public static class ReplicatedActorsExtensions
     public static IServiceCollection AddReplicatedActors(this IServiceCollection services)
     {
         services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => ClientIn(provider, $"{key}"));
-        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetInspector($"{key}"));
-        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetSlots($"{key}"));
-        services.TryAddSingleton(provider => HostedIn(provider).GetSlots(name: null));
+        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => RuntimeIn(provider, $"{key}").Inspector);
+        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => RuntimeIn(provider, $"{key}").Slots);
+        services.TryAddSingleton(provider => RuntimeIn(provider, name: null).Slots);
         services.TryAddSingleton(provider => ClientIn(provider, name: null));
-        services.TryAddSingleton(provider => HostedIn(provider).GetInspector(name: null));
+        services.TryAddSingleton(provider => RuntimeIn(provider, name: null).Inspector);
         return services;
     }
 
     private static IActorClient ClientIn(IServiceProvider provider, string? name) =>
-        ConnectedActors.Get(provider.GetRequiredService<ActorSystem>()).Find(name) ?? HostedIn(provider).GetClient(name);
+        ConnectedActors.Get(provider.GetRequiredService<ActorSystem>()).Find(name) ?? RuntimeIn(provider, name).Client;
 
-    private static HostedActors HostedIn(IServiceProvider provider) =>
-        HostedActors.Get(provider.GetRequiredService<ActorSystem>());
-
-    private static ActorStateMachine NewMachine(
-        IServiceProvider services, NamedActors actors, int group, ReplicatedActorsOptions options)
-    {
-        var log = ActorLog.Of(services);
-        var system = services.GetRequiredService<ActorSystem>();
-        var clock = system.Scheduler;
-        var isPlaced = RaftGroups.Get(system).IsPlaced(actors.Name);
-        var host = new ActorHost
-        {
-            Group = group,
-            Runner = actors.Runner,
-            NotesAttempts = true,
-            Report = report => _ = HostedActors.Get(system).GetCalls(actors.Name).ReportAsync(group, report),
-            Log = log,
-            Name = actors.NameOf(group),
-            OnKept = NewKeptReport(actors, actors.NameOf(group), log),
-            OnInboxes = counts => actors.Inboxes.OnCounted(actors.NameOf(group), counts),
-            OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, actors.NameOf(group), why)),
-            OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, actors.NameOf(group))),
-            OnReplaced = copies =>
-                ReplacedCopies.Keep(RaftGroups.Get(system).Serve(actors.NameOf(group)).Group!.Settings, copies, log),
-            Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
-            Hold = actors.HoldOf(group),
-            SendHandoff = isPlaced ? handoff => HostedActors.Get(system).SendHandoff(actors.Name, handoff) : null,
-            Routes = isPlaced ? actors.Routes : null,
-            AreSlotsRepaired = generation =>
-                !isPlaced || SlotRepair.IsDone(RaftGroups.Get(system).SetOf(actors.Name)!, group, generation),
-            NameOfGroup = isPlaced ? actors.NameOf : null,
-            Services = services,
-            Filters = new ActorFilters(services.GetServices<IActorFilter>),
-            HandlerTimeout = options.HandlerTimeout,
-        };
-        return new ActorStateMachine(
-            actors.Catalog,
-            options.MaxActiveActors,
-            new RecentCommands(options.RecentCommands, () => clock.HighResMonotonicClock),
-            (exception, actor) => ActorLog.HandlerFailed(log, exception, actor),
-            host)
-        {
-            OnGroups = stored => actors.Count.OnStored(group, stored),
-        };
-    }
-
-    /// <summary>Each failure of a handler is logged anyway, with its exception.</summary>
-    private static Action<Call, InboxMessage> NewKeptReport(NamedActors actors, string group, ILogger log)
-    {
-        var onWaiting = ActorLog.OnceEach(why => ActorLog.MessagesWait(log, group, why));
-        return (call, kept) =>
-        {
-            if (kept.Status != InboxStatus.Queued) actors.Inboxes.OnFailed(group, call.Kind, kept.Status);
-            if (kept.Status == InboxStatus.Waiting) onWaiting(kept.Error);
-            if (kept.Status == InboxStatus.Parked)
-                ActorLog.Parked(log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Failures, kept.Error);
-        };
-    }
-
-    private static ReplicatedActorsSetup SetupOfActors(this AkkaConfigurationBuilder builder)
-    {
-        if (builder.Setups.OfType<ReplicatedActorsSetup>().FirstOrDefault() is { } present) return present;
-        var setup = new ReplicatedActorsSetup();
-        builder.AddSetup(setup).StartActors((system, _) => HostedActors.Get(system).StartAsync());
-        return setup;
-    }
+    private static ActorRuntime RuntimeIn(IServiceProvider provider, string? name) =>
+        ActorSet.RuntimeOf(provider.GetRequiredService<ActorSystem>(), name);
 }

@@ -7,6 +7,7 @@ using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
@@ -257,6 +258,18 @@ public sealed class ReplicatedActorsOptions
             ? this
             : throw new ActorDefinitionException($"The effect {name.Local} has two receivers: remove one of them.");
     }
+
+    /// <summary>Returns what a process needs to run the actors of a catalog with these options.</summary>
+    internal NamedActors ToActors(string name, ActorCatalog catalog) => new(name, catalog, Receivers)
+    {
+        MaxGroups = MaxGroups,
+        SplitAtBytes = SplitAtBytes,
+        SplitAfter = SplitAfter,
+        StartTimeout = StartTimeout,
+        HandlerTimeout = HandlerTimeout,
+        MaxActiveActors = MaxActiveActors,
+        RecentCommands = RecentCommands,
+    };
 
     internal bool HasActors => _kinds.Count > 0;
 

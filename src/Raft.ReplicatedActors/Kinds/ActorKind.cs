@@ -14,8 +14,6 @@ internal sealed class ActorKind
     private HandlerNames _byName;
     private DerivedEvents? _derived;
     private volatile string? _misplaced;
-    private int _unchecked;
-
     private ActorKind(Type actor)
     {
         _factory = actor.IsInterface ? null : new ActorFactory(actor);
@@ -69,9 +67,6 @@ internal sealed class ActorKind
         get => _misplaced;
         set => _misplaced = value;
     }
-
-    /// <summary>Whether the placement of stored actors is still being checked.</summary>
-    public bool HasUnchecked => Volatile.Read(ref _unchecked) > 0;
 
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
     public static ActorKind Of<TActor>()
@@ -141,8 +136,6 @@ internal sealed class ActorKind
     /// <summary>Returns the handler's own exception for a failure of a call; null if the failure has none.</summary>
     public Exception? ExceptionOf(ActorFailedException failure, Type message) =>
         _byType.TryGetValue(message, out var handler) ? HandlerExceptions.Rebuild(failure, handler) : null;
-
-    public void CountUnchecked(int change) => Interlocked.Add(ref _unchecked, change);
 
     /// <summary>Returns the placement key of an actor; null if the kind has no placement.</summary>
     /// <exception cref="ActorRefusedException">The program's function has failed for this name.</exception>

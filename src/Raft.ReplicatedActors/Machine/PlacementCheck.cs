@@ -21,6 +21,9 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     /// <summary>Runs the program's function away from the turn, so that it can't hold up the log.</summary>
     public Action<Action> RunElsewhere { get; init; } = static check => check();
 
+    /// <summary>Adds to the number of actors that wait for that function.</summary>
+    public Action<int> CountUnchecked { get; init; } = _ => { };
+
     /// <summary>The group has got an actor, while it has the slots that a map says.</summary>
     public void OnStored(string kind, string name, SlotMap owners)
     {
@@ -33,7 +36,7 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
         }
         else if (Volatile.Read(ref _count) < MaxUnchecked)
         {
-            known.CountUnchecked(1);
+            CountUnchecked(1);
             _unchecked.Enqueue((known, name, owners));
             if (Interlocked.Increment(ref _count) == 1) RunElsewhere(CheckAll);
         }
@@ -89,7 +92,7 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
         while (_unchecked.TryDequeue(out var actor))
         {
             Check(actor.Kind, actor.Name, actor.Owners);
-            actor.Kind.CountUnchecked(-1);
+            CountUnchecked(-1);
             if (Interlocked.Decrement(ref _count) == 0) return;
         }
     }

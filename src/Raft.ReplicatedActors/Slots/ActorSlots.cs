@@ -14,17 +14,14 @@ public sealed class ActorSlots
     /// <summary>The maximum number of groups.</summary>
     public const int MaxGroups = 1024;
 
-    private readonly GroupSet _set;
+    private readonly IPlacedSet _set;
     private readonly MoveSteps _steps;
-    private readonly Func<int, string> _nameOf;
     private readonly CancellationToken _ends;
 
     /// <param name="set">The groups.</param>
     /// <param name="steps">Asks them.</param>
-    /// <param name="nameOf">Returns the name of a group.</param>
     /// <param name="ends">Is cancelled when the process ends.</param>
-    internal ActorSlots(GroupSet set, MoveSteps steps, Func<int, string> nameOf, CancellationToken ends) =>
-        (_set, _steps, _nameOf, _ends) = (set, steps, nameOf, ends);
+    internal ActorSlots(IPlacedSet set, MoveSteps steps, CancellationToken ends) => (_set, _steps, _ends) = (set, steps, ends);
 
     /// <summary>
     /// Asks every group for its slots, and names those that don't answer within four seconds. They answer at different times, so
@@ -36,7 +33,7 @@ public sealed class ActorSlots
         await _steps.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var groups = Enumerable.Range(0, Math.Max(_set.Count, _steps.Groups));
         var answers = await GroupPoll.AskAsync(groups, _steps.ReadAsync, cancellationToken).ConfigureAwait(false);
-        return SlotsStatus.Of(_steps.Groups, answers, Read(_set.Note), _nameOf);
+        return SlotsStatus.Of(_steps.Groups, answers, Read(_set.Note), _set.NameOf);
     }
 
     /// <summary>
@@ -55,10 +52,9 @@ public sealed class ActorSlots
         if (groups <= _steps.Groups) return;
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ends);
-        await _set.WhenCountAsync(_steps.Groups, stop.Token).ConfigureAwait(false);
+        await _set.WhenAsync(() => _set.Count >= _steps.Groups, stop.Token).ConfigureAwait(false);
         await _set.GrowAsync(groups, stop.Token).ConfigureAwait(false);
-        for (var note = _set.Note; Read(note).SpreadOver < groups; note = _set.Note)
-            await _set.WhenNoteChangesAsync(note.Version, stop.Token).ConfigureAwait(false);
+        await _set.WhenAsync(() => Read(_set.Note).SpreadOver >= groups, stop.Token).ConfigureAwait(false);
     }
 
     private static SlotsNote Read(SetNote note) => SlotsNote.Parser.ParseFrom(note.Bytes.Span);

@@ -57,4 +57,17 @@ internal sealed class AttemptMarker
 /// <param name="Group">The number of the command's group.</param>
 /// <param name="Id">The attempt's id.</param>
 /// <param name="Path">The file that says so.</param>
-internal sealed record LeftAttempt(int Group, Guid Id, string Path);
+internal sealed record LeftAttempt(int Group, Guid Id, string Path)
+{
+    public void Delete()
+    {
+        try
+        {
+            File.Delete(Path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next process reports the attempt again.
+        }
+    }
+}

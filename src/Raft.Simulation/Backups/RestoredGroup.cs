@@ -6,6 +6,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Backups;
@@ -23,9 +24,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     private RestoredGroup(ActorCatalog catalog, SimulatedGroup former, ReadOnlyMemory<byte> snapshot)
     {
-        var host = new ActorHost { Group = former.Number, Runner = this };
-        var recent = new RecentCommands(max: 0, () => Now);
-        _machine = new ActorStateMachine(catalog, maxActive: 0, recent, (failure, _) => Refuse(failure.Message), host);
+        _machine = ActorRuntime.NewDetachedMachine(
+            catalog, services: null, (failure, _) => Refuse(failure.Message), leads: (former.Number, this));
         _machine.Attach(this);
         var wrapped = new ObservedStateMachine(former, node: null, _machine);
         new SnapshotReading((sessions, _) => _outbox.AddRange(sessions.Effects), wrapped).Read(snapshot, isLast: true);

@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
@@ -78,14 +78,13 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         }
     }
 
-    /// <summary>As in production, a process of the earlier release gives each group its first command.</summary>
+    /// <inheritdoc/>
     public override IStateMachine CreateStateMachine(NodeMachine node)
     {
-        var (machine, process) = ((ActorStateMachine)base.CreateStateMachine(node), node.Host.Process!);
-        if (_rollout.Of(process) != Deployment.Earlier) return machine;
-        var own = ProcessOf(process);
-        if (Group.Number == 0 && node.Number == 0) own.Run(() => _ = own.Client.StartAsync());
-        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the version upgrade to decisions"));
+        var machine = (ActorStateMachine)base.CreateStateMachine(node);
+        return _rollout.Of(node.Host.Process!) == Deployment.Earlier
+            ? new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the version upgrade to decisions"))
+            : machine;
     }
 
     /// <inheritdoc/>
@@ -116,7 +115,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     /// <inheritdoc/>
     public override void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
     {
-        _rollout.OnApplied(Group.NodeOf(node.Id), ActorsOf(machine));
+        _rollout.OnApplied(Group.NodeOf(node.Id), MachineOf(machine));
         base.OnApplied(node, context, command, machine);
     }
 
@@ -145,14 +144,14 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     }
 
     /// <inheritdoc/>
-    protected override ActorCatalog CatalogOf(HostProcess process) => _deploys.Of(process).Catalogs.For(Catalog.Groups);
+    public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with
+    {
+        Catalog = _deploys.Of(process).Catalogs.For(Catalog.Groups),
+        LatestFormat = _rollout.Of(process) < Deployment.Upgraded ? 0 : Formats.Latest,
+    };
 
     /// <inheritdoc/>
-    protected override ActorHost Complete(ActorHost host, HostProcess process) =>
-        _rollout.Of(process) < Deployment.Upgraded ? host with { LatestFormat = 0 } : host;
-
-    /// <inheritdoc/>
-    protected override void AddServices(IServiceCollection services, HostProcess? process) => services.AddSingleton(provider =>
+    public override void AddServices(IServiceCollection services, HostProcess? process) => services.AddSingleton(provider =>
         process is null
             ? new Office(IsChanged: false, Audit: null, Time: null)
             : new Office(_rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>())
@@ -163,8 +162,8 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
             });
 
     /// <inheritdoc/>
-    protected override ActorStateMachine ActorsOf(IStateMachine machine) =>
-        (machine as EarlierRelease)?.Actors ?? base.ActorsOf(machine);
+    protected override ActorStateMachine MachineOf(IStateMachine machine) =>
+        (machine as EarlierRelease)?.Actors ?? base.MachineOf(machine);
 
     /// <inheritdoc/>
     protected override void OnCommitted(CommandContext context, ActorStateMachine machine)

@@ -38,7 +38,7 @@ internal sealed class Postmaster
     private void Continue() => _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestPause), () =>
     {
         if (_audit.HasKeptMessages && _world.Hosts[_random.Next(_world.Hosts.Count)].Process is { } process)
-            process.Tasks.Post(() => _rounds.Add(LookAsync(_processOf(process).Messages)));
+            process.Tasks.Post(() => _rounds.Add(LookAsync(_processOf(process).Runtime.Inspector.Messages)));
         Continue();
     });
 

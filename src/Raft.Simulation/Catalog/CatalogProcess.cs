@@ -19,7 +19,7 @@ namespace Raft.Simulation.Catalog;
 /// group. As a machine it is the sender of their inquiries, which all have one request id and are therefore hidden from checks.
 /// </summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProcess, ICatalogProcess, IGroupRoutes
+internal sealed class CatalogProcess : Machine, ICatalogEnvironment, ICatalogProcess, IGroupRoutes
 #pragma warning restore CA1001
 {
     private const int LateCopies = 2;
@@ -29,11 +29,11 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
 
     private readonly CatalogGroups _groups;
     private readonly HostProcess _process;
-    private readonly ProcessReporter _reporter;
     private readonly Dictionary<string, CatalogEntry> _entries = [];
     private readonly Dictionary<SimulatedGroup, Redirector> _redirectors = [];
     private readonly Dictionary<SimulatedGroup, OwnCluster> _clusters = [];
-    private readonly CampaignGate? _campaigns;
+    private readonly CampaignGate _campaigns = new();
+    private Func<CancellationToken, Task>? _planner;
     private CancellationTokenSource? _leads;
     private bool _isLeaving;
 
@@ -42,26 +42,15 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     {
         (_groups, _process, Process) = (groups, process, process);
         var client = process.ClientOf(groups.SystemGroup);
-        _campaigns = Settings.IsPlacementOn ? new CampaignGate() : null;
-        var reconciler = new ReplicaReconciler(this, Settings, client, NoLogger.Instance, OnChanged) { Campaigns = _campaigns };
-        Context = new PlannerContext(this, Settings, reconciler.Follower, NoLogger.Instance);
-        _reporter = new ProcessReporter(this, Settings, reconciler);
-        var recovery = new SystemGroupRecovery(Context, this);
-        Reporter = new Receiver(groups.Reporters[Number], (message, planner) =>
-        {
-            if (message is RecoverSystemGroup request) recovery.OnRequest(request);
-            else if (message is ClusterRecovers news) recovery.OnNews(news);
-            else Tasks.Post(() => _ = ReportAsync(planner));
-        });
-        if (Settings.IsPlacementOn) Tasks.Post(() => _ = recovery.RunAsync());
-        if (_campaigns is not null) Tasks.Post(() => _ = _campaigns.OpenAsync(Context));
-        Tasks.Post(() => _ = reconciler.RunAsync());
+        var runtime = new CatalogRuntime(this, Settings, client, _campaigns, NoLogger.Instance, OnChanged);
+        Context = runtime.Context;
+        runtime.Start();
     }
 
     public PlannerContext Context { get; }
 
     /// <summary>Answers planners.</summary>
-    public IActorRef Reporter { get; }
+    public IActorRef Reporter { get; private set; } = ActorRefs.Nobody;
 
     public ProcessTasks Tasks => _process.Tasks;
 
@@ -84,13 +73,24 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     /// <summary>Returns an address that no actor had before, so that no answer reaches a later process.</summary>
     public override Endpoint EndpointOf(IActorRef actor) => Network.Add(this, $"temp-{Network.Endpoints.Count}", () => actor);
 
+    public void Run(Func<Task> work) => Tasks.Post(() => _ = work());
+
+    public void RunAsLeader(Func<CancellationToken, Task> work) => _planner = work;
+
+    public void Serve(ProcessReporter reporter, SystemGroupRecovery recovery) =>
+        Reporter = new Receiver(_groups.Reporters[Number], (message, planner) =>
+        {
+            if (message is RecoverSystemGroup request) recovery.OnRequest(request);
+            else if (message is ClusterRecovers news) recovery.OnNews(news);
+            else Run(() => ReportAsync(reporter, planner));
+        });
+
     public void Observe()
     {
-        var leads = SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader } && Planner.IsNeeded(Settings);
+        var leads = SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader } && _planner is not null;
         if (leads == _leads is not null) return;
         _leads?.Cancel();
-        if ((_leads = leads ? new CancellationTokenSource() : null) is { Token: var token })
-            Tasks.Post(() => _ = new Planner(Context).RunAsync(token));
+        if ((_leads = leads ? new CancellationTokenSource() : null) is { Token: var token }) Run(() => _planner!(token));
     }
 
     /// <summary>Ends when a process that was told to stop may do so.</summary>
@@ -203,7 +203,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     public OwnCluster ClusterOf(SimulatedGroup group) => _clusters.GetValueOrDefault(group) ?? (_clusters[group] = new());
 
     public bool MayCampaign(SimulatedGroup group, ClusterId cluster) =>
-        group.IsOfCatalog || _campaigns?.Allows(group.Settings.Group, cluster) != false;
+        group.IsOfCatalog || !Settings.IsPlacementOn || _campaigns.Allows(group.Settings.Group, cluster);
 
     public void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor)
     {
@@ -239,9 +239,9 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
         return answer.Task;
     }
 
-    private async Task ReportAsync(IActorRef planner)
+    private async Task ReportAsync(ProcessReporter reporter, IActorRef planner)
     {
-        var report = await _reporter.ReportAsync().ConfigureAwait(false);
+        var report = await reporter.ReportAsync().ConfigureAwait(false);
         planner.Tell(new ProcessReported(report.ToBytes()), Reporter);
         if (report.Facts.IsLeaving) After(ProtocolStep.DepartureReported);
     }

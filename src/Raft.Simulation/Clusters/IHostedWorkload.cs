@@ -1,6 +1,5 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
-using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
 
@@ -34,14 +33,8 @@ internal interface IHostedWorkload
 /// <summary>A workload whose state machines decide.</summary>
 internal interface IDecidingWorkload : IHostedWorkload
 {
-    /// <summary>Returns what holds back the calls of that node's process during a backup.</summary>
-    IHeldCalls CallsOf(NodeMachine node);
-
-    /// <summary>Delivers an effect from the process of a node; null if the simulation's own client shall do it.</summary>
-    Task? DeliverAsync(NodeMachine node, Effect effect);
-
-    /// <inheritdoc cref="DeliverEffects.LaneOf"/>
-    EffectLane? LaneOf(Effect effect);
+    /// <summary>Returns how the process of a node delivers the group's effects; null while it does not yet.</summary>
+    DeliverEffects? DeliveryOf(NodeMachine node);
 
     /// <summary>Returns the settings of one of the group's clients.</summary>
     ClientSettings SettingsOf(int client);

@@ -11,7 +11,7 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// Delivers the effects of the workload's state machine: each node has the real actor for that, and the commands that effects
-/// cause go through one client of the receiving group. Some deliveries fail, before or after the command is done, and
+/// cause go through its process or one client of the receiving group. Some deliveries fail, before or after the command is done, and
 /// some never end.
 /// </summary>
 internal sealed class SimulatedEffects : ClientMachine
@@ -35,9 +35,10 @@ internal sealed class SimulatedEffects : ClientMachine
     /// <summary>Makes a node that has just started deliver effects while it leads.</summary>
     public void DeliverFrom(SimulatedNode node)
     {
-        Func<Effect, CancellationToken, Task> deliver = (effect, _) => DeliverAsync(node, effect);
         var deciding = Group.Workload as IDecidingWorkload;
-        var effects = new DeliverEffects(deliver, deciding?.CallsOf(node)) { LaneOf = deciding is null ? null : deciding.LaneOf };
+        var own = deciding?.DeliveryOf(node);
+        if (deciding is not null && own is null) return;
+        var effects = new DeliverEffects((effect, _) => DeliverAsync(node, effect, own), own?.Calls) { LaneOf = own?.LaneOf };
         node.Supervisor!.Tell(effects, ActorRefs.NoSender);
     }
 
@@ -64,13 +65,15 @@ internal sealed class SimulatedEffects : ClientMachine
         }
     }
 
-    private Task DeliverAsync(SimulatedNode node, Effect effect)
+    private Task DeliverAsync(SimulatedNode node, Effect effect, DeliverEffects? own)
     {
         Group.Observer.OnEffectDelivered(node.View, effect);
         if (Happens(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
         if (_tried.Add(effect.Id) && Happens(Hanging)) return delivered.Task;
-        if ((Group.Workload as IDecidingWorkload)?.DeliverAsync(node, effect) is { } sent) return EndAsync(sent, effect);
+
+        // The actor's token is cancelled in the thread pool.
+        if (own is not null) return EndAsync(own.Deliver(effect, CancellationToken.None), effect);
         if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
         else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
         return delivered.Task;

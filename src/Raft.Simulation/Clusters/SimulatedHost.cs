@@ -17,6 +17,9 @@ internal sealed class SimulatedHost(SimulatedWorld world)
     /// <summary>Starts what follows the catalogue in a process; null if the run has no catalogue.</summary>
     public Func<HostProcess, ICatalogProcess>? FollowCatalog { get; set; }
 
+    /// <summary>Starts the workload's part of a process, after its replicas; null if it has none.</summary>
+    public Action<HostProcess>? StartWorkload { get; set; }
+
     /// <summary>Receives the signals of other processes.</summary>
     public Endpoint SignalsEndpoint { get; private set; } = null!;
 
@@ -54,6 +57,7 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         foreach (var node in _nodes) node.StartIn(Process, why);
         Process.StartMonitors();
         Process.Catalog = FollowCatalog?.Invoke(Process);
+        StartWorkload?.Invoke(Process);
     }
 
     /// <summary>Kills the process between two messages; nothing in it runs again.</summary>

@@ -90,7 +90,7 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     public string? ProblemOf(SimulatedGroup group)
     {
         var newest = group.World.Groups.Select(each => each.Nodes.MaxBy(node => node.View.State.LastApplied)!.View.Machine!);
-        return _outdated ?? ProblemOf(newest.Select(machine => ActorsOf(((ObservedStateMachine)machine).Inner).Slots));
+        return _outdated ?? ProblemOf(newest.Select(machine => MachineOf(((ObservedStateMachine)machine).Inner).Slots));
     }
 
     /// <inheritdoc/>

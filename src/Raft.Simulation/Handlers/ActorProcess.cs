@@ -1,50 +1,66 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Raft.Actors.Configuration;
+using Raft.Actors.Delivery;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Clients;
-using Raft.ReplicatedActors.Inspection;
-using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Workers;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Handlers;
 
-/// <summary>What a simulated process gives the handlers of all its groups: a runner, services and the real client.</summary>
-internal sealed class ActorProcess : IActorCalls, IDisposable
+/// <summary>Gives the real <see cref="ActorRuntime"/> a simulated process: its clock, its steps and its services.</summary>
+internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
 {
     private readonly SimulatedWorld _world;
-    private readonly HostProcess _process;
-    private readonly ActorCatalog _catalog;
+    private readonly ActorWorkload _workload;
     private readonly SimulatedRunner _runner;
-    private readonly ActorFilters _filters;
+    private readonly TimeSpan _began;
+    private readonly Dictionary<int, DeliverEffects> _deliveries = [];
     private CallMeter? _meter;
 
-    public ActorProcess(
-        SimulatedWorld world, HostProcess process, ActorCatalog catalog, HandlerWaits waits, Action<IServiceCollection> add)
+    public ActorProcess(SimulatedWorld world, HostProcess process, ActorWorkload workload, HandlerWaits waits)
     {
-        (_world, _process, _catalog, Count) = (world, process, catalog, new GroupCount(catalog.Groups));
+        (_world, Process, _workload, _began) = (world, process, workload, world.Loop.Now);
         _runner = new SimulatedRunner(process, world.Random($"handlers of process {process.Number}"), waits);
-        Services = ServicesOf(services => add(services
-            .AddSingleton<TimeProvider>(new VirtualTime(_runner, world.System.Scheduler))
-            .AddSingleton<IActorClient>(_ => Client)));
-        _filters = new ActorFilters(Services.GetServices<IActorFilter>);
+        Services = ServicesOf(services => workload.AddServices(
+            services.AddSingleton<TimeProvider>(new VirtualTime(_runner, world.System.Scheduler))
+                .AddSingleton<IActorClient>(_ => Client),
+            process));
+        Actors = workload.ActorsOf(process);
+        Runtime = new ActorRuntime(Actors, this, workload.GroupsOf(this));
     }
 
-    public GroupCount Count { get; }
+    public HostProcess Process { get; }
+
+    public NamedActors Actors { get; }
+
+    public ActorRuntime Runtime { get; }
+
+    public ActorClient Client => Runtime.Client;
+
+    /// <summary>The settings of the process's replica of the first group.</summary>
+    public RaftSettings Settings => Process.Host.Nodes[0].Settings;
+
+    /// <summary>The first exception that has ended work of the process; null if none has.</summary>
+    public Exception? Failure { get; private set; }
 
     public IServiceProvider Services { get; }
 
-    public ActorClient Client => field ??= NewClient();
+    public TimeSpan Now => _world.Loop.Now;
 
-    public FailedMessages Messages => new(_catalog, Routing);
+    public TimeSpan Uptime => Now - _began;
 
-    /// <summary>Reaches the groups; null if no slots move. Set it before the client is used.</summary>
-    public Router? Router { get; set; }
+    /// <summary>A simulated process is killed, and nothing in it runs again.</summary>
+    public CancellationToken Stopping => CancellationToken.None;
 
-    private Router Routing => Router ??= Router.Of([.. _world.Groups.Select(_process.ClientOf)]);
+    public IHandlerRunner Runner => _runner;
 
     /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
     public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
@@ -56,19 +72,45 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
         return services.BuildServiceProvider();
     }
 
-    /// <summary>Adds the parts of this process to what the options say.</summary>
-    public ActorHost Complete(ActorHost host) => host with
-    {
-        Runner = _runner,
-        Calls = () => this,
-        Services = Services,
-        Filters = _filters,
-        NotesAttempts = true,
-        Report = report => Run(() => _ = Client.ReportAsync(host.Group!.Value, report)),
-    };
+    /// <summary>Returns how the process delivers the effects of a group; null until its runtime has begun that.</summary>
+    public DeliverEffects? DeliveryOf(int group) => _deliveries.GetValueOrDefault(group);
 
-    /// <summary>Runs something in a step of the process.</summary>
-    public void Run(Action action) => _runner.Resume(action);
+    /// <summary>Makes the process's replica of a group deliver effects, now or whenever it starts.</summary>
+    public void Deliver(int group, DeliverEffects effects)
+    {
+        _deliveries[group] = effects;
+        if (Process.Host.Nodes[group] is SimulatedNode { Changes: not null } replica) replica.Group.Effects!.DeliverFrom(replica);
+    }
+
+    public async Task PauseAsync(TimeSpan time, CancellationToken cancellationToken)
+    {
+        await Process.Tasks.PauseAsync(time).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    public Task WaitAsync(Task task) => task.IsCompleted ? task : Process.Tasks.WhenAsync(() => task.IsCompleted);
+
+    public void Run(Func<Task> work) => _runner.Resume(() => _ = ObserveAsync(work));
+
+    public void Stop(string why) => _workload.OnProblem($"{Settings.NodeId} stops: {why}");
+
+    public void OnHandlerFailed(Exception failure, string actor) => _workload.OnFailure(failure, actor);
+
+    /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
+    public IActorCalls CallsOfHandlers(ActorClient client) => this;
+
+    public void Publish(CallMeter calls, ActorWatches watches, InboxMeter inboxes) => _meter = calls;
+
+    public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
+        _workload.AskProcessesAsync(this);
+
+    /// <summary>No handler ends a simulated process.</summary>
+    public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings) => [];
+
+    /// <summary><see cref="ReplicaComparison"/> fails a run in which replicas differ.</summary>
+    public void KeepReplaced(int group, IReadOnlyList<(string Key, ActorRecord Record)> copies)
+    {
+    }
 
     public async Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
@@ -88,14 +130,17 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
 
     public void Dispose() => _meter?.Dispose();
 
-    private ActorClient NewClient()
+    private async Task ObserveAsync(Func<Task> work)
     {
-        string[] groups = [.. _world.Groups.Select(group => group.Settings.Group.Value)];
-        _meter = new CallMeter(_catalog, groups, _process.Machines[0].Name, () => _world.Loop.Now);
-        return new ActorClient(_catalog, Routing, _meter, Count)
+        try
         {
-            Filters = _filters,
-            Watches = new(int.MaxValue, () => _world.Loop.Now) { PauseAsync = (time, _) => _process.Tasks.PauseAsync(time) },
-        };
+            await work().ConfigureAwait(false);
+        }
+#pragma warning disable CA1031 // The end of the run reports it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            Failure ??= e;
+        }
     }
 }

@@ -3,13 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
-using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Workloads;
@@ -24,13 +23,10 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     private static readonly int[] MaxActive = [1000, 0, 1, 3];
 
     private readonly OrderedDictionary<NodeMachine, ActorStateMachine> _machines = [];
-    private readonly Dictionary<HostProcess, ActorProcess> _processes = [];
-    private readonly Dictionary<HostProcess, CallHold> _holds = [];
+    private readonly OrderedDictionary<HostProcess, ActorProcess> _processes = [];
     private ActorWorkload _first = null!;
     private HandlerWaits _waits = null!;
     private ReplicaComparison _replicas = null!;
-    private int _created;
-
     /// <inheritdoc/>
     public override bool HasEffects => true;
 
@@ -47,9 +43,6 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
     protected ActorCatalog Catalog { get; private set; } = program.Catalogs.For(groups: 1);
 
-    /// <summary>The option of the next state machine.</summary>
-    protected virtual int MaxActiveActors => MaxActive[_created % MaxActive.Length];
-
     /// <summary>The newest state machine of each group, of a running node: a stopped one can't read its state store.</summary>
     protected ActorStateMachine[] FinalMachines =>
     [
@@ -64,35 +57,27 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         var groups = group.World.Groups;
         (Group, Catalog, _first) = (group, program.Catalogs.For(FirstGroupsOf(group.World)), (ActorWorkload)groups[0].Workload);
         (_waits, _replicas) = (_first._waits ?? new HandlerWaits(group.Loop, OnProblem), new ReplicaComparison(group));
+        if (_first != this) return;
+        foreach (var host in group.World.Hosts) host.StartWorkload = process => Start(ProcessOf(process));
     }
 
     /// <summary>Creates a state machine that no node runs.</summary>
-    public override IStateMachine CreateStateMachine() => NewMachine(
-        Catalog,
-        new ActorHost { Services = ActorProcess.ServicesOf(services => AddServices(services, process: null)) },
-        _ => { });
+    public override IStateMachine CreateStateMachine() => ActorRuntime.NewDetachedMachine(
+        Catalog, ActorProcess.ServicesOf(services => AddServices(services, process: null)), OnFailure);
 
     /// <inheritdoc/>
-    public virtual IStateMachine CreateStateMachine(NodeMachine node)
-    {
-        var process = ProcessOf(node.Host.Process!);
-        var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
-        host = host with { Hold = HoldOf(node.Host.Process!) };
-        host = Complete(process.Complete(host), node.Host.Process!);
-        var own = node.Host.Process!;
-        _machines[node] = NewMachine(CatalogOf(own), host, stored => OnGroupsStored(own, stored));
-        _created++;
-        return _machines[node];
-    }
+    public virtual IStateMachine CreateStateMachine(NodeMachine node) =>
+        _machines[node] = (ActorStateMachine)ProcessOf(node.Host.Process!).Runtime.NewMachine(Group.Number);
 
     /// <inheritdoc/>
-    public IHeldCalls CallsOf(NodeMachine node) => HoldOf((HostProcess)node.Process!);
-
-    /// <inheritdoc/>
-    public virtual Task? DeliverAsync(NodeMachine node, Effect effect) => null;
-
-    /// <inheritdoc/>
-    public EffectLane? LaneOf(Effect effect) => Lanes.InOutbox(effect);
+    public DeliverEffects? DeliveryOf(NodeMachine node) => ProcessOf(node.Host.Process!).DeliveryOf(Group.Number) is { } real
+        ? real with
+        {
+            Deliver = (effect, stop) => ActorEffect.Parser.ParseFrom(effect.Payload.Span).Call is null
+                ? DeliverOutsideAsync(() => real.Deliver(effect, stop))
+                : real.Deliver(effect, stop),
+        }
+        : null;
 
     /// <inheritdoc/>
     public virtual ClientSettings SettingsOf(int client) => Group.Settings.Client;
@@ -101,25 +86,22 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random));
 
     /// <inheritdoc/>
-    public override Request? RequestOf(Effect effect) => Catalog.CommandOf(Group.Number, effect) is { } command
-        ? new Request(RequestType.Command, command.ToByteArray(), Describe(command)) { Group = GroupOf(command.Call) }
-        : null;
-
-    /// <inheritdoc/>
     public virtual void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
     {
-        var actors = ActorsOf(machine);
+        var actors = MachineOf(machine);
         if (_replicas.OnApplied(node, context.Index, actors)) OnCommitted(context, actors);
     }
 
     /// <inheritdoc/>
     public override string? Examine(IStateMachine machine) =>
-        _waits?.Problem ?? program.Always(new ActorStates(Catalog, [ActorsOf(machine)]));
+        _waits?.Problem ?? program.Always(new ActorStates(Catalog, [MachineOf(machine)]));
 
     /// <inheritdoc/>
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (Group.Number > 0) return history.Count;
+        if (_processes.Values.Select(process => process.Failure).OfType<Exception>().FirstOrDefault() is { } failure)
+            throw new InvalidOperationException(failure.ToString(), failure);
         return (_waits.Problem ?? program.AtTheEnd(new ActorStates(Catalog, FinalMachines))) is { } problem
             ? throw new ViolationException(new Violation(
                 Criterion,
@@ -146,23 +128,46 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     /// <inheritdoc/>
     public override string Describe(ReadOnlyMemory<byte> command) => Describe(ActorCommand.Parser.ParseFrom(command.Span));
 
-    protected virtual ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
-        ?? (_first._processes[process] = new(Group.World, process, Catalog, _waits, services => AddServices(services, process)));
+    /// <summary>Returns the actors as the build of a process has them.</summary>
+    public virtual NamedActors ActorsOf(HostProcess process) => program.Catalogs.Options.ToActors("actors", Catalog) with
+    {
+        Count = new GroupCount(Catalog.Groups),
+        MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
+    };
+
+    /// <summary>Returns the groups as a process has them.</summary>
+    public virtual IActorGroups GroupsOf(ActorProcess process) =>
+        new FixedActorGroups(process.Actors, process, new SimulatedFixedSet(process, Group.World));
+
+    /// <summary>Returns what the other processes tell one of themselves. Only one that lacks the number of groups asks.</summary>
+    public virtual Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(ActorProcess asking) =>
+        Task.FromResult<IReadOnlyList<ProcessCalls>>([]);
+
+    /// <param name="services">The services so far.</param>
+    /// <param name="process">The process that gets them; null for a state machine that no node runs.</param>
+    public virtual void AddServices(IServiceCollection services, HostProcess? process) => program.Services(services);
+
+    /// <summary>A handler has thrown.</summary>
+    public void OnFailure(Exception failure, string actor)
+    {
+        if (_waits?.IsOwnThread == true && !IsExplained(failure)) OnProblem($"a handler of {actor} failed: {failure.Message}");
+    }
+
+    /// <summary>Ends the run with a clause that says what is wrong.</summary>
+    public void OnProblem(string problem) => Group.Observer.Found(
+        new Violation(WorkloadInvariant.Name, "Simulate.Actors", "an actor has got a message", problem));
+
+    protected ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
+        ?? (_first._processes[process] = new ActorProcess(Group.World, process, _first, _waits));
+
+    /// <summary>Starts the runtime of a process whose replicas have started.</summary>
+    protected virtual void Start(ActorProcess process) => process.Run(process.Runtime.StartAsync);
+
+    /// <summary>Delivers an effect that is not a message. A simulation must not send real mail, so it drops it.</summary>
+    protected virtual Task DeliverOutsideAsync(Func<Task> deliver) => Task.CompletedTask;
 
     /// <summary>Returns the option <c>Groups</c>.</summary>
     protected virtual int FirstGroupsOf(SimulatedWorld world) => world.Groups.Count;
-
-    /// <summary>Returns the actors as the build of a process has them.</summary>
-    protected virtual ActorCatalog CatalogOf(HostProcess process) => Catalog;
-
-    /// <summary>A replica has found the number of groups in its data.</summary>
-    protected virtual void OnGroupsStored(HostProcess process, int stored)
-    {
-        if (Group.Number < Catalog.Groups) ProcessOf(process).Count.OnStored(Group.Number, stored);
-    }
-
-    /// <summary>Adds what a process gives the handlers of this group.</summary>
-    protected virtual ActorHost Complete(ActorHost host, HostProcess process) => host;
 
     protected Call CallOf(ActorCall call)
     {
@@ -183,12 +188,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         return new Request(RequestType.Command, command.ToByteArray(), text, call) { Group = group };
     }
 
-    /// <param name="services">The services so far.</param>
-    /// <param name="process">The process that gets them; null for a state machine that no node runs.</param>
-    protected virtual void AddServices(IServiceCollection services, HostProcess? process) => program.Services(services);
-
     /// <summary>Returns the actors of a state machine that this workload created.</summary>
-    protected virtual ActorStateMachine ActorsOf(IStateMachine machine) => (ActorStateMachine)machine;
+    protected virtual ActorStateMachine MachineOf(IStateMachine machine) => (ActorStateMachine)machine;
 
     /// <summary>The first node has applied an entry.</summary>
     protected virtual void OnCommitted(CommandContext context, ActorStateMachine machine)
@@ -202,22 +203,6 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     protected virtual bool IsExplained(Exception failure) => failure
         is RaftUnavailableException or OutcomeUnknownException or OverloadedException or NoSpaceException
         or ActorFailedException or TimeoutException { StackTrace: null };
-
-    private ActorStateMachine NewMachine(ActorCatalog catalog, ActorHost host, Action<int> onGroups) => new(
-        catalog, MaxActiveActors, new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
-    {
-        OnGroups = onGroups,
-    };
-
-    private CallHold HoldOf(HostProcess process) => _holds.GetValueOrDefault(process) ?? (_holds[process] = new CallHold());
-
-    private void OnFailure(Exception failure, string actor)
-    {
-        if (_waits?.IsOwnThread == true && !IsExplained(failure)) OnProblem($"a handler of {actor} failed: {failure.Message}");
-    }
-
-    private void OnProblem(string problem) => Group.Observer.Found(
-        new Violation(WorkloadInvariant.Name, "Simulate.Actors", "an actor has got a message", problem));
 
     private int GroupOf(Call call) => Catalog.GroupOf(call.Kind, call.Name);
 

@@ -1,8 +1,8 @@
-using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
+using Raft.Simulation.Handlers;
 
 namespace Raft.Simulation.Moving;
 
@@ -23,6 +23,7 @@ internal sealed class Growth
     private readonly SharedSet _set;
     private readonly int _firstGroups;
     private readonly List<Task> _tasks = [];
+    private readonly Dictionary<HostProcess, SimulatedPlacedSet> _sets = [];
     private HostProcess? _planner;
     private bool _isRecovered;
 
@@ -41,14 +42,8 @@ internal sealed class Growth
     /// <summary>The first exception that has ended work of a process; null if none has.</summary>
     public Exception? Failure => _tasks.Find(task => task.IsFaulted)?.Exception?.InnerException;
 
-    public SlotRetryOptions RetryOptionsOf(HostProcess process) =>
-        new(_world.Groups[0].Settings.Client.RequestTimeout, () => _world.Loop.Now, async (time, stop) =>
-        {
-            await process.Tasks.PauseAsync(time).ConfigureAwait(false);
-            stop.ThrowIfCancellationRequested();
-        });
-
-    public SimulatedGroupSet SetOf(HostProcess process) => new(process, _world, _set);
+    /// <summary>Returns the groups as a process that starts has them.</summary>
+    public SimulatedPlacedSet NewSet(ActorProcess process) => _sets[process.Process] = new(process, _world, _set);
 
     public MoveSteps StepsOf(HostProcess process) => new(_firstGroups, group => process.ClientOf(_world.Groups[group]));
 
@@ -86,12 +81,9 @@ internal sealed class Growth
     private void Continue() => _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestPause), () =>
     {
         _set.Processes = HaveFaultsEnded ? _world.Groups.Count : Math.Min(_world.Groups.Count, _set.Processes + _random.Next(2));
-        if ((_planner is not { IsDead: false } || _random.Chance(0.2)) && AnyProcess() is { } next && next != _planner)
-        {
-            _planner = next;
-            var set = SetOf(next);
-            Run(next, () => new SlotMover(set, StepsOf(next), _world.Groups.Count, RetryOptionsOf(next)).RunAsync(default));
-        }
+        if ((_planner is not { IsDead: false } || _random.Chance(0.2)) && AnyProcess() is { } next && next != _planner
+            && _sets[next].Plan is { } plan)
+            Run(_planner = next, () => plan(CancellationToken.None));
 
         if (!IsSpread || _isRecovered) Continue();
     });

@@ -8,6 +8,7 @@ using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Banking;
 using Raft.Simulation.Clusters;
@@ -75,10 +76,18 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
         ? new Request(RequestType.Query, new ActorQuery { Slots = new Empty() }.ToByteArray(), "slots")
         : new Request(RequestType.Command, new ActorCommand(Catalog.NewCommand()) { Start = new Empty() }.ToByteArray(), "start");
 
-    /// <inheritdoc/>
-    public override Task? DeliverAsync(NodeMachine node, Effect effect) =>
-        ClientOf(node.Host.Process!).SendAsync(Catalog.CommandOf(Group.Number, effect)!, CancellationToken.None);
+    /// <summary>A run splits as soon as it has further processes, and never for the size of its state.</summary>
+    public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with
+    {
+        MaxGroups = Group.World.Groups.Count,
+        SplitAtBytes = 0,
+        SplitAfter = TimeSpan.Zero,
+        MoveLimits = Group.World.Options.HasStores ? Limits with { IndexedActors = 3 } : Limits,
+    };
 
+    /// <inheritdoc/>
+    public override IActorGroups GroupsOf(ActorProcess process) =>
+        new PlacedActorGroups(process.Actors, process, _growth.NewSet(process));
     /// <inheritdoc/>
     public override void OnFaultsEnded()
     {
@@ -101,18 +110,6 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
     protected override int FirstGroupsOf(SimulatedWorld world) => 1;
 
     /// <inheritdoc/>
-    protected override ActorHost Complete(ActorHost host, HostProcess process) => base.Complete(host, process) with
-    {
-        Routes = ProcessOf(process).Router!.Routes,
-        NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,
-        AreSlotsRepaired = generation => SlotRepair.IsDone(_growth.SetOf(process), Group.Number, generation),
-        MoveLimits = Group.World.Options.HasStores ? Limits with { IndexedActors = 3 } : Limits,
-        SendHandoff = handoff => _growth.Run(process, () => new HandoffSender(
-            _growth.StepsOf(process), Group.Settings.Client.MaxCommandBytes, _growth.RetryOptionsOf(process).Pause)
-            .SendAsync(handoff)),
-    };
-
-    /// <inheritdoc/>
     protected override void OnCommitted(CommandContext context, ActorStateMachine machine)
     {
         base.OnCommitted(context, machine);
@@ -129,14 +126,6 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
 
     /// <summary>A step of a move is committed.</summary>
     protected virtual void OnSlotsChanged(GroupSlots before, GroupSlots after) => _growth.OnStep(Group);
-
-    /// <inheritdoc/>
-    protected override ActorProcess ProcessOf(HostProcess process)
-    {
-        var own = base.ProcessOf(process);
-        own.Router ??= new(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.RetryOptionsOf(process));
-        return own;
-    }
 
     private ActorClient ClientOf(HostProcess process) => ProcessOf(process).Client;
 

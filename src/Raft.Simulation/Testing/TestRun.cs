@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Handlers;
@@ -13,7 +14,7 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Testing;
 
 /// <summary>One run of a test. The test's code continues between two steps of the simulation, on its thread.</summary>
-internal sealed class TestRun : IDisposable
+internal sealed class TestRun : ICallerEnvironment, IDisposable
 {
     /// <summary>A node alone needs no heartbeats, which would be nearly all the work of a simulated day.</summary>
     private const string Alone = "raft { heartbeat-interval = 10m, election-timeout-min = 1h, election-timeout-max = 2h }\n"
@@ -56,15 +57,15 @@ internal sealed class TestRun : IDisposable
             IsWithoutFaults: seed is null,
             DeliversAtOnce: seed is null));
         _failovers = seed is null ? null : new Failovers(_world);
-        var catalog = program.Catalogs.For(count);
-        var router = Router.Of([.. _world.Groups.Select(group => new ProcessClient(() => ActorFor(group), WhenAsync))]);
-        var services = ActorProcess.ServicesOf(own => program.Services(own.AddSingleton(_ => Client!)));
-        _meter = new CallMeter(catalog, [.. _world.Groups.Select(group => group.Settings.Group.Value)], "test", () => Now);
-        Client = new ActorClient(catalog, router, _meter, new GroupCount(count))
-        {
-            Filters = new ActorFilters(services.GetServices<IActorFilter>),
-            Watches = new(int.MaxValue, () => Now) { PauseAsync = (time, _) => PauseAsync(time) },
-        };
+        Services = ActorProcess.ServicesOf(own => program.Services(own.AddSingleton(_ => Client!)));
+        var access = new ActorAccess(
+            program.Catalogs.Options.ToActors("actors", program.Catalogs.For(count)) with { Count = new GroupCount(count) },
+            this,
+            _world.Groups[0].Settings,
+            group => _world.Groups[group].Settings.Group.Value,
+            group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAsync),
+            new SlotRoutes());
+        (Client, _meter) = (access.Client, access.Meter);
     }
 
     public IActorClient Client { get; }
@@ -73,7 +74,12 @@ internal sealed class TestRun : IDisposable
 
     public DateTimeOffset UtcNow => _world.System.Scheduler.Now;
 
-    private TimeSpan Now => _world.Loop.Now;
+    public TimeSpan Now => _world.Loop.Now;
+
+    /// <summary>The test begins when all groups have leaders, so its client never waits for a start.</summary>
+    public TimeSpan Uptime => TimeSpan.MaxValue;
+
+    public IServiceProvider Services { get; }
 
     /// <summary>Runs a test, and throws what it throws.</summary>
     /// <exception cref="ViolationException">A check of the simulation has failed.</exception>
@@ -122,7 +128,7 @@ internal sealed class TestRun : IDisposable
         return group.Clients[0].Process!.Root;
     }
 
-    private Task PauseAsync(TimeSpan time)
+    public Task PauseAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         var end = Now + time;
         _world.Loop.Schedule(time, () => { });

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Effects;
-using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Protocol;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
@@ -13,22 +13,13 @@ namespace Raft.Simulation.Testing;
 /// <param name="failures">Gets the exceptions of the handlers.</param>
 internal sealed class TestWorkload(ActorProgram program, List<Exception> failures) : ActorWorkload(program)
 {
-    private readonly ReplicatedActorsOptions _options = program.Catalogs.Options;
+    private readonly int _maxActive = program.Catalogs.Options.MaxActiveActors;
 
-    protected override int MaxActiveActors => _options.MaxActiveActors;
+    public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with { MaxActiveActors = _maxActive };
 
     /// <summary>The test makes the calls. The end of a run needs requests too, and this one changes nothing.</summary>
     public override Request NextRequest(int client, Random random) =>
         new(RequestType.Query, new ActorQuery { Overview = new Empty() }.ToByteArray(), "overview");
-
-    public override Task? DeliverAsync(NodeMachine node, Effect effect)
-    {
-        if (ActorEffect.Parser.ParseFrom(effect.Payload.Span).Call is not null) return null;
-        var process = ProcessOf(node.Host.Process!);
-        var effects =
-            new ActorEffects(Catalog, process.Client, _options.Receivers, process.Services, shares: null!, (_, _) => { });
-        return NoteFailureAsync(effects.DeliverAsync(Group.Number, effect, CancellationToken.None));
-    }
 
     protected override bool IsExplained(Exception failure)
     {
@@ -36,11 +27,11 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
         return true;
     }
 
-    private async Task NoteFailureAsync(Task delivered)
+    protected override async Task DeliverOutsideAsync(Func<Task> deliver)
     {
         try
         {
-            await delivered.ConfigureAwait(false);
+            await deliver().ConfigureAwait(false);
         }
         catch (Exception e)
         {

@@ -1,5 +1,6 @@
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;

@@ -140,7 +140,7 @@ public sealed class FailedMessagesTests : IDisposable
     public async Task A_refused_order_is_not_taken_for_a_missing_message()
     {
         await SendAsync("desk", "hall", "one");
-        var ofTwoGroups = new FailedMessages(Catalog(groups: 2), Router.Of([_bank, _bank]));
+        var ofTwoGroups = new FailedMessages(Catalog(groups: 2), Routers.Of([_bank, _bank]));
 
         var refused = await Assert.ThrowsAsync<RequestRefusedException>(
             () => ofTwoGroups.ResendAsync("Printer", "hall", Guid.Empty));
@@ -156,7 +156,7 @@ public sealed class FailedMessagesTests : IDisposable
         var group = new Group(query => query.Inboxes is null
             ? new GroupOverview { Inboxes = { new InboxCounts { Kind = "Fax", Waiting = 1 } } }
             : new InboxPage { Messages = { new FailedInGroup { Key = "Fax/hall", Message = message } } });
-        var messages = new FailedMessages(Catalog(groups: 2), Router.Of([group, group]));
+        var messages = new FailedMessages(Catalog(groups: 2), Routers.Of([group, group]));
 
         var refused = await Assert.ThrowsAsync<RequestRefusedException>(() => messages.DiscardAsync("Fax", "hall", id));
 
@@ -170,7 +170,7 @@ public sealed class FailedMessagesTests : IDisposable
         var catalog = Catalog(groups: 2);
         var own = catalog.GroupOf("Printer", "hall");
         Group GroupOf(int number) => new(_ => number == own ? new InboxPage() : throw new OverloadedException("Not now."));
-        var messages = new FailedMessages(catalog, Router.Of([GroupOf(0), GroupOf(1)]));
+        var messages = new FailedMessages(catalog, Routers.Of([GroupOf(0), GroupOf(1)]));
 
         Assert.Empty((await messages.ListAsync(new() { Kind = "Printer", Name = "hall" })).Messages);
         await Assert.ThrowsAsync<OverloadedException>(() => messages.ListAsync(new() { Kind = "Printer" }));
@@ -186,7 +186,7 @@ public sealed class FailedMessagesTests : IDisposable
             : query.Slots is not null && logsDecisions ? new GroupSlots()
             : throw new RequestRefusedException("What?"));
 
-        Assert.Empty((await new FailedMessages(Catalog(groups: 1), Router.Of([group])).ListAsync()).Messages);
+        Assert.Empty((await new FailedMessages(Catalog(groups: 1), Routers.Of([group])).ListAsync()).Messages);
     }
 
     [Fact]
@@ -197,7 +197,7 @@ public sealed class FailedMessagesTests : IDisposable
             : new GroupOverview { Format = Formats.Inboxes });
 
         await Assert.ThrowsAsync<RequestRefusedException>(
-            () => new FailedMessages(Catalog(groups: 1), Router.Of([group])).ListAsync());
+            () => new FailedMessages(Catalog(groups: 1), Routers.Of([group])).ListAsync());
     }
 
     private static ActorCatalog Catalog(int groups) => new ReplicatedActorsOptions { Groups = groups }.Add<Printer>().ToCatalog();

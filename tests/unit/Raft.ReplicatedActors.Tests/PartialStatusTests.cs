@@ -20,7 +20,7 @@ public sealed class PartialStatusTests
         using var down = new Bank { Obstacle = () => new RaftUnavailableException("No answer.") };
         using var up = new Bank();
         await up["ann"].AskAsync(new Deposit(5));
-        var inspector = InspectorOf(Router.Of([down, up]));
+        var inspector = InspectorOf(Routers.Of([down, up]));
 
         var overview = await inspector.GetOverviewAsync();
 
@@ -45,7 +45,7 @@ public sealed class PartialStatusTests
         using var down = new Bank { Obstacle = () => new RaftUnavailableException("No answer.") };
         using var up = new Bank();
         await up["ann"].AskAsync(new Deposit(5));
-        var whole = InspectorOf(Router.Of([down, up]));
+        var whole = InspectorOf(Routers.Of([down, up]));
         var partial = whole.WithPartialLists();
 
         var page = await partial.ListAsync("Account");

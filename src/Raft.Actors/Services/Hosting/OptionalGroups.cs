@@ -7,7 +7,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The groups that a program names although its service may not have them (<see cref="NamedSet.Unset"/>), and of which the
+/// The groups that a program names although its service may not have them (<see cref="NamedSet.HasOptionalGroups"/>), and of which the
 /// process's journal knows nothing. They don't start with the process (docs/design/actors.md).
 /// </summary>
 internal sealed class OptionalGroups
@@ -16,10 +16,10 @@ internal sealed class OptionalGroups
 
     public OptionalGroups(ActorSystem system, RaftSetup setup)
     {
-        var sets = setup.Groups.Where(group => group.Set?.Unset is not null && GroupSet.NumberOf(group.Id.Value) > 0)
+        var sets = setup.Groups.Where(group => group.Set?.HasOptionalGroups == true && PlacedSet.NumberOf(group.Id.Value) > 0)
             .GroupBy(group => group.Set!)
             .ToLookup(set => set.Any(group => IsInJournal(system, group.Id)));
-        foreach (var found in sets[true]) found.Key.Unset!.OnAllFound();
+        foreach (var found in sets[true]) found.Key.OnOptionalGroupsFound();
         _bySet = sets[false].SelectMany(set => set).ToLookup(group => group.Set!);
     }
 

@@ -4,6 +4,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Hosting;
 
@@ -45,7 +46,11 @@ internal sealed class PlacementPlan
 
     /// <summary>Checks the settings and the state machine of each kind, since its first node may start much later.</summary>
     /// <exception cref="RaftConfigurationException">One is wrong.</exception>
-    public PlacedProgram ToProgram(IServiceProvider services, RaftSettings system, Func<NamedGroup, ClusterRecovery?> recoveryOf)
+    public PlacedProgram ToProgram(
+        IServiceProvider services,
+        RaftSettings system,
+        Func<NamedGroup, string, IStateMachine> newMachine,
+        Func<NamedGroup, ClusterRecovery?> recoveryOf)
     {
         var kinds = new Dictionary<string, PlacedKind>();
         foreach (var (kind, machine) in _setup.Kinds?.ToArray() ?? [])
@@ -58,13 +63,9 @@ internal sealed class PlacementPlan
                 throw new RaftConfigurationException(
                     $"Raft group {group.Id} has the node id {settings.NodeId}, and the system group {system.NodeId}: "
                     + "with placement, all groups of a process have the same.");
-            StateMachineTrial.Run(() => group.StateMachine(services));
-            kinds[KindOf(group)] = group.Set is { } set
-                ? new PlacedKind(name => set.StateMachine(services, GroupSet.NumberOf(name)), config, settings)
-                {
-                    HasCalls = set.HasCalls,
-                }
-                : new PlacedKind(_ => group.StateMachine(services), config, settings);
+            StateMachineTrial.Run(() => newMachine(group, group.Id.Value));
+            kinds[KindOf(group)] =
+                new PlacedKind(name => newMachine(group, name), config, settings) { HasCalls = group.Set?.HasCalls == true };
         }
 
         return new PlacedProgram(_config, kinds, [.. Groups.Select(group => PlacedProgram.Presume(group.Id, KindOf(group)))])
@@ -74,5 +75,5 @@ internal sealed class PlacementPlan
     }
 
     private static string KindOf(NamedGroup group) =>
-        group.Set is { } set ? GroupSet.KindOf(set.Name) : PlacedProgram.KindOf(group.Id);
+        group.Set is { } set ? PlacedSet.KindOf(set.Name) : PlacedProgram.KindOf(group.Id);
 }

@@ -39,7 +39,7 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
     private static async Task<HealthCheckResult> LiveAsync(
         RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
     {
-        RaftGroup[] nodes = [served.Group ?? groups.Catalog!, .. groups.NodesAddedTo(served.Name)];
+        RaftGroup[] nodes = [served.Group ?? groups.Catalog!, .. groups.Cataloged?.NodesAddedTo(served.Name) ?? []];
         var results = await Task.WhenAll(nodes.Select(node => RaftHealth.LiveAsync(node, cancellationToken)))
             .ConfigureAwait(false);
         return results.MinBy(result => result.Status);

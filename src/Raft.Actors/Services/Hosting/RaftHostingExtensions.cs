@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -130,14 +131,14 @@ public static class RaftHostingExtensions
     {
         var options = new RaftOptions();
         configure(options);
-        return builder.Add($"{set.Name}-{number}", options, services => set.StateMachine(services, number), set);
+        return builder.Add($"{set.Name}-{number}", options, machine: null, set);
     }
 
     private static AkkaConfigurationBuilder Add(
         this AkkaConfigurationBuilder builder,
         string name,
         RaftOptions options,
-        Func<IServiceProvider, IStateMachine> machine,
+        Func<IServiceProvider, IStateMachine>? machine,
         NamedSet? set = null)
     {
         var group = Parse(name);
@@ -173,11 +174,18 @@ public static class RaftHostingExtensions
             .AddSetup(setup)
             .AddHocon(RaftConfig.Serialization, HoconAddMode.Append)
             .AddHocon(RaftConfig.Hosting, HoconAddMode.Append)
-            .StartActors((system, registry) => RaftGroups.Get(system).StartAll(registry));
+            .StartActors(StartGroups);
         if (!filtersLog) return setup;
         builder.StartActors((system, _) => QuietLog.Of(system).OnStarted());
         QuietLog.AddTo(builder);
         return setup;
+    }
+
+    /// <summary>Registers the replica of each group whose state machine's class no other group has, by that class.</summary>
+    private static void StartGroups(ActorSystem system, IActorRegistry registry)
+    {
+        var groups = RaftGroups.Get(system).Runtime.StartGroups().ToLookup(group => group.StateMachine);
+        foreach (var sole in groups.Where(alike => alike.Count() == 1)) registry.TryRegister(sole.Key, sole.Single().Group.Node);
     }
 
     /// <summary>

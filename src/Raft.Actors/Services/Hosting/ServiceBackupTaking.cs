@@ -38,7 +38,7 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     /// <exception cref="RaftGroupException">A group can't be backed up; the message says why.</exception>
     public async Task<RaftServiceBackup> OpenAsync(CancellationToken cancellationToken)
     {
-        await groups.CompleteAsync(cancellationToken).ConfigureAwait(false);
+        await groups.Runtime.CompleteAsync(cancellationToken).ConfigureAwait(false);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var pause = RetryPause + _calls.Wait;

@@ -31,23 +31,13 @@ internal sealed class PlacedGroups
         Routes = new GroupRoutes(system, settings, directory, program);
         Nodes = new PlacedNodes(system, settings, directory, program, Routes);
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);
-        var reconciler = new ReplicaReconciler(process, settings, client, log, Follow)
-        {
-            Campaigns = IsPlanned ? campaigns : null,
-        };
-        Context = new PlannerContext(process, settings, reconciler.Follower, log);
+        var runtime = new CatalogRuntime(process, settings, client, campaigns, log, Follow);
+        Context = runtime.Context;
         Administration = new GroupAdministration(this, program, directory);
         foreach (var entry in program.Groups) Nodes.Announce(entry);
-        _ = reconciler.RunAsync();
-        if (Planner.IsNeeded(settings)) _ = PlanAsync(system);
-
-        // A report tells the planner that a process has placement on.
-        if (!settings.IsPlacementOn) return;
+        runtime.Start();
+        if (!IsPlanned) return;
         Operations = new RaftPlacement(Context, process);
-        var recovery = new SystemGroupRecovery(Context, process);
-        process.Serve(new ProcessReporter(process, settings, reconciler), recovery);
-        _ = recovery.RunAsync();
-        _ = campaigns.OpenAsync(Context);
         if (settings.DrainOnStop == TimeSpan.Zero) return;
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(DrainPhase, DrainPhase, async () =>
@@ -85,6 +75,10 @@ internal sealed class PlacedGroups
     /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
     public ServedGroup? Serve(string name) => Routes.Find(name) is { } entry ? Serve(entry) : null;
 
+    /// <summary>Returns a group that stays valid while placement moves its replicas; null if this process knows none.</summary>
+    public RaftGroup? HandleOf(string name) =>
+        Routes.Find(name) is not { } entry ? null : IsPlanned ? Nodes.HandleOf(entry) : Nodes.Find(entry.Id);
+
     /// <summary>Returns the process's client of a group; null if it can't reach such a group.</summary>
     public IRaftClient? ClientOf(string name) =>
         Routes.Find(name) is not { } entry ? null : IsPlanned ? Routes.ClientOf(name) : Nodes.ClientOf(entry.Id);
@@ -116,13 +110,5 @@ internal sealed class PlacedGroups
     {
         Routes.Follow(entry);
         if (!entry.IsDropped && IsPlanned) Nodes.Announce(entry);
-    }
-
-    private async Task PlanAsync(ActorSystem system)
-    {
-        using var stop = new CancellationTokenSource();
-        system.RegisterOnTermination(stop.Cancel);
-        await SystemNode.RunAsLeaderAsync((_, leads) => new Planner(Context).RunAsync(leads), stop.Token)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -16,7 +16,7 @@ using Raft.Actors.Watching;
 namespace Raft.Actors.Placement;
 
 /// <summary>Gives placement an ActorSystem as its process.</summary>
-internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
+internal sealed class PlacedProcess : ICatalogEnvironment
 {
     /// <summary>The name of the actor that answers with the report. No group's actor has it.</summary>
     private const string ReporterName = "raft.placement";
@@ -55,7 +55,16 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
 
     private RaftSettings Settings => _systemNode.Settings;
 
-    /// <summary>Answers other processes with this one's report from now on, and takes their requests for a recovery.</summary>
+    public void Run(Func<Task> work) => _ = work();
+
+    public void RunAsLeader(Func<CancellationToken, Task> work) => Run(async () =>
+    {
+        using var stop = new CancellationTokenSource();
+        _system.RegisterOnTermination(stop.Cancel);
+        await _systemNode.RunAsLeaderAsync((_, leads) => work(leads), stop.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    });
+
     public void Serve(ProcessReporter reporter, SystemGroupRecovery recovery) =>
         _system.ActorOf(ActorProps.Create(() => new Reporting(reporter, recovery)), ReporterName);
 

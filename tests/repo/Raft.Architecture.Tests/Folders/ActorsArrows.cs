@@ -103,12 +103,13 @@ internal static class ActorsArrows
         ("Placement",
         [
             .. Pure, "Configuration", "StateMachines", "Runtime", "Links", "Inspection", "Nodes", "Clients", "Watching", "Groups",
-            "Catalog", "Planning",
+            "Catalog", "Planning", "Delivery",
         ]),
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
             "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Planning", "Placement", "KeyValue", "Formatting",
+            "Delivery",
         ]),
     ]) with
     {

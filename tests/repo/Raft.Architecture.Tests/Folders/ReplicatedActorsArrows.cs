@@ -23,10 +23,12 @@ internal static class ReplicatedActorsArrows
         ("Slots", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
         ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
+        ("Runtime",
+            [Arrows.Root, "Protocol", "Events", "Kinds", "Machine", "Clients", "Activations", "Slots", "Workers", "Inspection"]),
         ("Hosting",
         [
             Arrows.Root, "Protocol", "Shapes", "Events", "Kinds", "Machine", "Clients", "Activations", "Slots", "Workers",
-            "Inspection",
+            "Inspection", "Runtime",
         ]),
     ]);
 }

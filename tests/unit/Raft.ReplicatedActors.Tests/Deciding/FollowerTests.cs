@@ -46,19 +46,24 @@ public sealed class FollowerTests : WorkerTests
             placed.Add(name);
             return name == "ann" ? name : throw new FormatException();
         });
-        var (follower, kind) = (NewFollower(catalog), catalog.Kinds.Single());
+        var waiting = 0;
+        var (follower, kind) = (NewFollower(catalog, change => waiting += change), catalog.Kinds.Single());
 
         foreach (var entry in Node.Log) follower.Apply(new CommandContext(entry.Index, entry.Term), entry.Command);
 
-        Assert.Equal((2, 0, true), (follower.Actors.Count(), placed.Count, kind.HasUnchecked));
+        Assert.Equal((2, 0, 2), (follower.Actors.Count(), placed.Count, waiting));
         Node.Run();
-        Assert.False(kind.HasUnchecked);
+        Assert.Equal(0, waiting);
         Assert.StartsWith("Worker/bob is stored in group 0", kind.Misplaced, StringComparison.Ordinal);
     }
 
     private static ActorCatalog CatalogOf(Func<string, string> placement) =>
         new ReplicatedActorsOptions { Groups = 1 }.Add<Worker>().PlaceBy<Worker>(placement).ToCatalog();
 
-    private ActorStateMachine NewFollower(ActorCatalog catalog) =>
-        new(catalog, 10, new RecentCommands(0, () => default), (e, _) => throw e, new ActorHost { Group = 0, Runner = Node });
+    private ActorStateMachine NewFollower(ActorCatalog catalog, Action<int>? countUnchecked = null) => new(
+        catalog,
+        10,
+        new RecentCommands(0, () => default),
+        (e, _) => throw e,
+        new ActorHost { Group = 0, Runner = Node, CountUnchecked = countUnchecked ?? (_ => { }) });
 }

@@ -13,6 +13,7 @@ using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 
@@ -69,9 +70,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         Machine = NewMachine();
         _node?.Start(Machine);
         _meter = new CallMeter(_catalog, [.. Enumerable.Repeat(group, groups?.Length ?? 1)], "n1", () => Now);
-        var client = new ActorClient(_catalog, Router.Of(groups ?? [this]), _meter, _count);
+        var client = new ActorClient(_catalog, Routers.Of(groups ?? [this]), _meter, _count);
         Inspector = new ActorInspector(
-            _catalog, [group], Router.Of([this]), _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
+            _catalog, [group], Routers.Of([this]), _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(
             _catalog,
             client,

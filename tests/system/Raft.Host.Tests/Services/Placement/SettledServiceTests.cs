@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Net;
 using System.Text.Json;
+using Akka.Actor;
 using Raft.Actors.Catalog;
 using Raft.Actors.Hosting;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
@@ -62,11 +64,11 @@ public sealed class SettledServiceTests
         await using var fleet = new Fleet
         {
             Options = (_, raft) => raft.ApplyTimeout = TimeSpan.FromSeconds(1),
-            Set = new NamedSet("jams", (_, _) => new Jam(cleared), HasCalls: false),
+            Set = new Jams(cleared),
         };
         await fleet.StartAsync(1, 2, 3);
         await fleet.SettlesAsync(status => status.Processes.Count == 3);
-        await fleet[1].SetOf("jams")!.GrowAsync(2, default);
+        await ((JamHost)fleet[1].Runtime.Hosts[fleet.Set]).Groups.GrowAsync(2, default);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         async Task<HttpStatusCode> LiveAsync()
         {
@@ -103,6 +105,22 @@ public sealed class SettledServiceTests
     }
 
     /// <summary>Its queries hang until the test clears them.</summary>
+    private sealed class Jams(ManualResetEventSlim cleared) : NamedSet("jams")
+    {
+        public override ISetHost HostOn(ActorSystem system, FixedSet groups) => throw new NotSupportedException();
+
+        public override ISetHost HostOn(ActorSystem system, PlacedSet groups) => new JamHost(groups, cleared);
+    }
+
+    private sealed record JamHost(PlacedSet Groups, ManualResetEventSlim Cleared) : ISetHost
+    {
+        public IStateMachine NewMachine(int number) => new Jam(Cleared);
+
+        public Task StartAsync() => Task.CompletedTask;
+
+        public Task<bool> HasAllGroupsAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+    }
+
     private sealed class Jam(ManualResetEventSlim cleared) : IStateMachine
     {
         public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => default;

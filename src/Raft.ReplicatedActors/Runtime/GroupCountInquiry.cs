@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>
 /// Finds out the number of groups for a process that has neither the option nor data. Every service has the first group, and its

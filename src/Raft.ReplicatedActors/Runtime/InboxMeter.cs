@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>The metrics of the failed messages in this process's replicas. Thread-safe.</summary>
 internal sealed class InboxMeter : IDisposable

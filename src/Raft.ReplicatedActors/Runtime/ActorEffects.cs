@@ -7,7 +7,7 @@ using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>Delivers what actors send: commands to other actors, and effects for the outside.</summary>
 /// <param name="catalog">The program's actors.</param>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Raft.Actors.StateMachines;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>Delivers the emitted effects of one type.</summary>
 /// <param name="Effect">The type.</param>

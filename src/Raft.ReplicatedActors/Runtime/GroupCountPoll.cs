@@ -1,10 +1,9 @@
 using Raft.Actors.Clients;
-using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>
 /// Asks the processes of a service without placement whether it has further groups, although its first group is empty
@@ -18,12 +17,6 @@ internal sealed class GroupCountPoll(
     Func<CancellationToken, Task<(IReadOnlyList<NodeId> Voters, bool AreFirst)>> findVoters,
     Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> ask)
 {
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>Returns the poll of the process that has this node of the first group.</summary>
-    public static GroupCountPoll Of(RaftGroup first, CallsOfProcesses processes) =>
-        new(first.Settings.NodeId, stop => FindVotersAsync(first, stop), processes.GetAsync);
-
     /// <exception cref="RaftUnavailableException">Too few processes answer.</exception>
     public async Task<bool> HasFurtherGroupsAsync(CancellationToken cancellationToken)
     {
@@ -38,18 +31,5 @@ internal sealed class GroupCountPoll(
         throw new RaftUnavailableException(
             $"The number of groups is not known, because there is no answer from {string.Join(", ", silent)}: "
             + "start all processes, or set Groups.");
-    }
-
-    private static async Task<(IReadOnlyList<NodeId>, bool)> FindVotersAsync(RaftGroup first, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var leader = await first.GetMembersAsync(StatusTimeout, cancellationToken).ConfigureAwait(false);
-            return ([.. leader.Members.Select(voter => voter.NodeId)], leader.HasFirstMembers);
-        }
-        catch (RaftGroupException e)
-        {
-            throw new RaftUnavailableException(e.Message);
-        }
     }
 }

@@ -1,6 +1,6 @@
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors.Runtime;
 
 /// <summary>
 /// Keeps the messages to a stuck actor from taking all places of a group's deliveries. An actor that keeps answering may have
@@ -33,7 +33,9 @@ internal sealed class DeliveryShares(int share, Func<TimeSpan, Task> pause)
             await Task.WhenAny(sent, givenUp.Task).ConfigureAwait(false);
             isAnswered = sent.IsCompletedSuccessfully;
             if (sent.IsCompleted) return await sent.ConfigureAwait(false);
-            await stop.CancelAsync().ConfigureAwait(false);
+#pragma warning disable CA1849 // CancelAsync continues in the thread pool, which a simulation must stay out of.
+            stop.Cancel();
+#pragma warning restore CA1849
             throw Stuck(actor);
         }
         finally

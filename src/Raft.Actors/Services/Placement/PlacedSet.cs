@@ -1,6 +1,9 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
+using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
@@ -9,15 +12,20 @@ namespace Raft.Actors.Placement;
 /// Placed groups of one kind whose number can grow. The program names the first ones, and the others are created. Thread-safe.
 /// </summary>
 /// <param name="name">The name of the set.</param>
-/// <param name="placed">All placed groups.</param>
-internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
+/// <param name="placed">All placed groups; their first use starts the system group.</param>
+internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlacedSet, ILocalReplicas
 {
+    public RaftSettings Settings =>
+        Groups.Routes.SettingsOf(Groups.Routes.Find(NameOf(0))).WithMarkerIn(JournalSetup.FolderOf(Permanent.Inspection.System));
+
+    public RaftGroup Permanent => Groups.SystemNode;
+
     public int Count
     {
         get
         {
             var count = 0;
-            while (placed.Routes.Find(NameOf(count)) is ({ IsOfProgram: true } or { IsFormed: true }) and var entry
+            while (Groups.Routes.Find(NameOf(count)) is ({ IsOfProgram: true } or { IsFormed: true }) and var entry
                 && entry.Kind == KindOf(name))
                 count++;
             return count;
@@ -30,8 +38,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     {
         get
         {
-            var replicas = placed.Routes.SettingsOf(placed.Routes.Find(NameOf(0))).Replicas;
-            if (placed.Context.Seen is not { } seen) return new SetLoad(replicas, Bytes: 0, IsLopsided: false);
+            var replicas = Groups.Routes.SettingsOf(Groups.Routes.Find(NameOf(0))).Replicas;
+            if (Groups.Context.Seen is not { } seen) return new SetLoad(replicas, Bytes: 0, IsLopsided: false);
             var leaders = seen.Entries.Where(entry => entry.Kind == KindOf(name)).Select(seen.LeaderOf)
                 .OfType<(string Node, Planning.ReplicaReport Replica)>()
                 .Select(leader => (leader.Replica, seen.Reports[leader.Node].Facts));
@@ -42,7 +50,9 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
 
     public SetNote Note => NoteIn(Follower.Reader.Table);
 
-    private CatalogFollower Follower => placed.Context.Follower;
+    private PlacedGroups Groups => placed.Value;
+
+    private CatalogFollower Follower => Groups.Context.Follower;
 
     /// <summary>Returns the kind of the groups of a set; no other kind has a space.</summary>
     public static string KindOf(string set) => $"set {set}";
@@ -50,26 +60,20 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     /// <summary>Returns the number in the name of one of the groups.</summary>
     public static int NumberOf(string group) => int.Parse(group.AsSpan(group.LastIndexOf('-') + 1), provider: null);
 
-    public IRaftClient ClientOf(int number) => placed.Routes.ClientOf(NameOf(number), KindOf(name));
+    public string NameOf(int number) => $"{name}-{number}";
 
-    public int GenerationOf(int number) => placed.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0;
+    public RaftGroup ReplicaOf(int number) => Groups.Serve(NameOf(number))!.Group!;
 
-    /// <summary>Runs work with each node of these groups that this process gets. Call it before the process is ready.</summary>
-    /// <param name="work">Gets the group's number, the node, and a token that is cancelled before the node stops.</param>
-    public void RunWithEachNode(Func<int, RaftGroup, CancellationToken, Task> work) =>
-        placed.Nodes.RunWithEach(
-            entry => entry.Kind == KindOf(name), (entry, node, stops) => work(NumberOf(entry.Name), node, stops));
+    public IRaftClient ClientOf(int number) => Groups.Routes.ClientOf(NameOf(number), KindOf(name));
 
-    /// <summary>Waits until this process has a newer note than this version.</summary>
-    public Task WhenNoteChangesAsync(long version, CancellationToken cancellationToken) =>
-        Follower.WhenAsync(() => Note.Version != version, cancellationToken);
+    public int GenerationOf(int number) => Groups.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0;
 
-    /// <summary>Waits until this process knows so many groups.</summary>
-    public Task WhenCountAsync(int count, CancellationToken cancellationToken) =>
-        Follower.WhenAsync(() => Count >= count, cancellationToken);
+    public void DeliverFromEachReplica(Func<int, DeliverEffects> effectsOf) => Groups.Nodes.RunWithEach(
+        entry => entry.Kind == KindOf(name),
+        (entry, replica, stops) => replica.DeliverAsync(effectsOf(NumberOf(entry.Name)), stops));
 
-    /// <summary>Reads linearizably whether a program has named the second group, so that no split has added it.</summary>
-    /// <exception cref="RaftClientException">The system group does not answer.</exception>
+    public Task WhenAsync(Func<bool> isMet, CancellationToken cancellationToken) => Follower.WhenAsync(isMet, cancellationToken);
+
     public async Task<bool> BeganWithSeveralAsync(CancellationToken cancellationToken)
     {
         for (var after = 0L; ;)
@@ -89,11 +93,11 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
         {
             try
             {
-                await placed.Administration.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
+                await Groups.Administration.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
             }
-            catch (NoAnswerException) when (placed.Routes.Find(NameOf(number)) is { IsFormed: false } unformed)
+            catch (NoAnswerException) when (Groups.Routes.Find(NameOf(number)) is { IsFormed: false } unformed)
             {
-                await placed.Context.SendAsync(new PlacementCommand { DropUnformed = unformed.Created }, cancellationToken)
+                await Groups.Context.SendAsync(new PlacementCommand { DropUnformed = unformed.Created }, cancellationToken)
                     .ConfigureAwait(false);
                 throw new NoAnswerException(
                     $"The group {unformed.Name} has found no leader, because processes are missing. Repeat the call.");
@@ -107,7 +111,7 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
 
     public async Task<bool> TrySetNoteAsync(long version, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         Follower.Reader.Table is not null
-        && (await placed.Context.SendAsync(
+        && (await Groups.Context.SendAsync(
             new PlacementCommand { Note = new StoredNote(name, version, bytes) }, cancellationToken)
             .ConfigureAwait(false)).Refused is null;
 
@@ -115,10 +119,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     public async Task RunAsPlannerAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         await Follower.WhenAsync(() => Follower.Reader.Table is not null, cancellationToken).ConfigureAwait(false);
-        await placed.SystemNode.RunAsLeaderAsync((_, leads) => work(leads), cancellationToken).ConfigureAwait(false);
+        await Groups.SystemNode.RunAsLeaderAsync((_, leads) => work(leads), cancellationToken).ConfigureAwait(false);
     }
-
-    private string NameOf(int number) => $"{name}-{number}";
 
     private SetNote NoteIn(PlacementTable? table) =>
         table?.Notes.FirstOrDefault(note => note.Name == name) is { } found ? new SetNote(found.Version, found.Bytes) : default;

@@ -1,0 +1,109 @@
+using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
+using Raft.Actors.Placement;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Workers;
+
+namespace Raft.ReplicatedActors.Hosting;
+
+/// <summary>Gives replicated actors an ActorSystem of Akka.Hosting as their process.</summary>
+/// <param name="system">The ActorSystem.</param>
+/// <param name="actors">The actors.</param>
+/// <param name="runner">Runs their handlers.</param>
+/// <param name="replicas">This process's replicas of their groups.</param>
+internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, WorkerRunner runner, ILocalReplicas replicas)
+    : IActorEnvironment
+{
+    private readonly Lazy<CancellationToken> _stopping = new(() =>
+    {
+        var ends = new CancellationTokenSource();
+        system.RegisterOnTermination(ends.Cancel);
+        return ends.Token;
+    });
+
+    public TimeSpan Now => system.Scheduler.HighResMonotonicClock;
+
+    public TimeSpan Uptime => system.Uptime;
+
+    public CancellationToken Stopping => _stopping.Value;
+
+    public IServiceProvider Services => field ??= ServiceRuntime.ServicesOf(system);
+
+    public IHandlerRunner Runner => runner;
+
+    private ILogger Log => field ??= ActorLog.Of(Services);
+
+    public Task PauseAsync(TimeSpan time, CancellationToken cancellationToken) => Pause.ForAsync(time, cancellationToken);
+
+    public Task WaitAsync(Task task) => task;
+
+    public void Run(Func<Task> work) => _ = ObserveAsync(work, Log, Stopping);
+
+    public void Stop(string why)
+    {
+        ActorLog.WrongOptions(Log, actors.Name, why);
+        Services.GetService<IHostApplicationLifetime>()?.StopApplication();
+    }
+
+    public void OnHandlerFailed(Exception failure, string actor) => ActorLog.HandlerFailed(Log, failure, actor);
+
+    public IActorCalls CallsOfHandlers(ActorClient client) => client;
+
+    public void Publish(CallMeter calls, ActorWatches watches, InboxMeter inboxes)
+    {
+        var (own, count) = (replicas.Permanent, actors.Count);
+        system.RegisterOnTermination(calls.Dispose);
+        inboxes.Start(own.Settings.NodeId.Value);
+        system.RegisterOnTermination(inboxes.Dispose);
+        system.ActorOf(Props.Create(() => new CallReporter(calls, count)), CallReporter.NameOf(actors.Name));
+        own.Inspection.Limits.GaugesOf(calls.Meter, own.Self).Add(watches, () => [watches.Limit]);
+    }
+
+    public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
+        new CallsOfProcesses(replicas.Permanent, actors.Name, CallReporter.QuestionIn(system)).GetAsync(cancellationToken);
+
+    public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings)
+    {
+        if (settings.ApplyMarkerFolder.Length == 0) return [];
+        try
+        {
+            return runner.Marker.Open(settings.ApplyMarkerFolder, $"{actors.Name}.{settings.NodeId}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            ActorLog.NoMarker(Log, settings.ApplyMarkerFolder, e.Message);
+            return [];
+        }
+    }
+
+    public void KeepReplaced(int group, IReadOnlyList<(string Key, ActorRecord Record)> copies) =>
+        ReplacedCopies.Keep(replicas.ReplicaOf(group).Settings, copies, Log);
+
+    private async Task ObserveAsync(Func<Task> work, ILogger log, CancellationToken stopping)
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is ObjectDisposedException
+            || (e is OperationCanceledException && stopping.IsCancellationRequested))
+        {
+            // The process stops, and the others go on.
+        }
+#pragma warning disable CA1031 // Nobody else would learn of it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            ActorLog.WrongOptions(log, actors.Name, e.Message);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
+using Raft.Actors.Delivery;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Slots;
+
+namespace Raft.ReplicatedActors.Runtime;
+
+/// <summary>
+/// The replicated actors of one name in a real or a simulated process: their state machines, their client, and the delivery of
+/// what they send (docs/design/groups.md). Creating it starts nothing. Thread-safe.
+/// </summary>
+internal sealed class ActorRuntime : ISetHost
+{
+    private readonly NamedActors _actors;
+    private readonly IActorEnvironment _process;
+    private readonly IActorGroups _groups;
+    private readonly InboxMeter _inboxes = new();
+    private readonly ConcurrentDictionary<int, CallHold> _holds = new();
+    private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
+    private readonly Lazy<(ActorClient Client, ActorInspector Inspector)> _access;
+
+    /// <param name="actors">The actors.</param>
+    /// <param name="process">The process.</param>
+    /// <param name="groups">Their groups.</param>
+    public ActorRuntime(NamedActors actors, IActorEnvironment process, IActorGroups groups) =>
+        (_actors, _process, _groups, _access) = (actors, process, groups, new(Open));
+
+    /// <summary>The client of the process. The application may ask for it before the start.</summary>
+    public ActorClient Client => _access.Value.Client;
+
+    public ActorInspector Inspector => _access.Value.Inspector;
+
+    /// <inheritdoc cref="IActorGroups.Slots"/>
+    public ActorSlots Slots
+    {
+        get
+        {
+            // The client attaches the inquiry by which the slots learn the number of groups.
+            _ = Client;
+            return _groups.Slots;
+        }
+    }
+
+    private ILogger Log => field ??= ActorLog.Of(_process.Services);
+
+    /// <summary>Creates a state machine that belongs to no process, to read a snapshot or to replay entries.</summary>
+    /// <param name="catalog">The actors.</param>
+    /// <param name="services">The services for the constructors of actors.</param>
+    /// <param name="onFailure">Gets the exception of a handler, and its actor.</param>
+    /// <param name="leads">The group and what runs its handlers, if the caller makes it a leader.</param>
+    public static ActorStateMachine NewDetachedMachine(
+        ActorCatalog catalog,
+        IServiceProvider? services,
+        Action<Exception, string> onFailure,
+        (int Group, IHandlerRunner Runner)? leads = null) => new(
+            catalog,
+            maxActive: 0,
+            new RecentCommands(max: 0, () => TimeSpan.Zero),
+            onFailure,
+            new ActorHost { Services = services, Group = leads?.Group, Runner = leads?.Runner! });
+
+    /// <exception cref="ActorDefinitionException">The journal does not fit the options.</exception>
+    public async Task StartAsync()
+    {
+        var (client, settings) = (Client, _groups.Set.Settings);
+
+        // A handler that has ended the previous process may run again at any moment, and must leave its mark again.
+        var ended = _process.OpenMarker(settings);
+        _process.Run(() => new EndedAttempts(_actors, _process, _groups).ReportAsync(ended));
+
+        // A process whose options don't fit its data must send nothing.
+        await _groups.CheckOwnDataAsync().ConfigureAwait(false);
+        _process.Run(StopOnMismatchAsync);
+
+        // One group without a leader must not hold up the messages of the others, so nothing waits for this.
+        _process.Run(client.StartAsync);
+        var effects = new ActorEffects(
+            _actors.Catalog,
+            client,
+            _actors.Receivers,
+            _process.Services,
+            new DeliveryShares(
+                Math.Max(1, settings.MaxEffectsInProgress / DeliveryShares.PerGroup),
+                time => _process.PauseAsync(time, CancellationToken.None)),
+            (call, why) => ActorLog.MessageLost(Log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
+        _groups.Start(group => new DeliverEffects((effect, stop) => effects.DeliverAsync(group, effect, stop), HoldOf(group))
+        {
+            LaneOf = Lanes.InOutbox,
+        });
+    }
+
+    public IStateMachine NewMachine(int number)
+    {
+        var (log, name, services) = (Log, _groups.Set.NameOf(number), _process.Services);
+        var host = new ActorHost
+        {
+            Group = number,
+            Runner = _process.Runner,
+            NotesAttempts = true,
+            Report = report => _process.Run(() => Client.ReportAsync(number, report)),
+            Log = log,
+            Name = name,
+            OnKept = NewKeptReport(name),
+            OnInboxes = counts => _inboxes.OnCounted(name, counts),
+            LatestFormat = _actors.LatestFormat,
+            OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, name, why)),
+            OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, name)),
+            OnReplaced = copies => _process.KeepReplaced(number, copies),
+            Calls = () => _process.CallsOfHandlers(Client),
+            Hold = HoldOf(number),
+            Services = services,
+            Filters = new ActorFilters(services.GetServices<IActorFilter>),
+            HandlerTimeout = _actors.HandlerTimeout,
+        };
+        return new ActorStateMachine(
+            _actors.Catalog,
+            _actors.MaxActiveActors,
+            new RecentCommands(_actors.RecentCommands, () => _process.Now),
+            _process.OnHandlerFailed,
+            _groups.Complete(host))
+        {
+            OnGroups = stored => _actors.Count.OnStored(number, stored),
+        };
+    }
+
+    public async Task<bool> HasAllGroupsAsync(CancellationToken cancellationToken)
+    {
+        // The client attaches the inquiry.
+        _ = Client;
+        try
+        {
+            await _actors.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
+            return _actors.Count.Value > 1;
+        }
+        catch (Exception e) when (e is RaftClientException or ActorRefusedException)
+        {
+            throw new NoAnswerException($"This process does not know the groups of {_actors.Name} yet. {e.Message}");
+        }
+    }
+
+    private (ActorClient, ActorInspector) Open()
+    {
+        var access = new ActorAccess(_actors, _process, _groups.Set.Settings, _groups.Set.NameOf, ClientOf, _groups.Routes);
+        _process.Publish(access.Meter, access.Client.Watches, _inboxes);
+
+        // Without the inquiry, the first command would begin a service of four groups again with one.
+        _actors.Count.Learn = new GroupCountInquiry(_actors.Catalog, ClientOf(0), _groups.BeganWithSeveralAsync).LearnAsync;
+        return (access.Client, new ActorInspector(_actors.Catalog, access.Names, access.Router, _process.AskProcessesAsync));
+    }
+
+    /// <summary>Saves each call the name of its group.</summary>
+    private IRaftClient ClientOf(int group) =>
+        _clients.GetOrAdd(group, static (number, groups) => groups.ClientOf(number), _groups);
+
+    private CallHold HoldOf(int group) => _holds.GetOrAdd(group, _ => new CallHold());
+
+    /// <summary>A process without data learns the number of groups from the leader, after its start.</summary>
+    private async Task StopOnMismatchAsync()
+    {
+        await _process.WaitAsync(_actors.Count.Mismatch).ConfigureAwait(false);
+        _process.Stop(await _actors.Count.Mismatch.ConfigureAwait(false));
+    }
+
+    /// <summary>Each failure of a handler is logged anyway, with its exception.</summary>
+    private Action<Call, InboxMessage> NewKeptReport(string group)
+    {
+        var onWaiting = ActorLog.OnceEach(why => ActorLog.MessagesWait(Log, group, why));
+        return (call, kept) =>
+        {
+            if (kept.Status != InboxStatus.Queued) _inboxes.OnFailed(group, call.Kind, kept.Status);
+            if (kept.Status == InboxStatus.Waiting) onWaiting(kept.Error);
+            if (kept.Status == InboxStatus.Parked)
+                ActorLog.Parked(Log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Failures, kept.Error);
+        };
+    }
+}

@@ -1,0 +1,34 @@
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Runtime;
+
+/// <summary>The actors of one call of <c>WithReplicatedActors</c>, with the options of the same names.</summary>
+/// <param name="Name">The name.</param>
+/// <param name="Catalog">The actors.</param>
+/// <param name="Receivers">The receivers of their effects.</param>
+internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyDictionary<string, EffectReceiver> Receivers)
+{
+    /// <summary>What this process knows of the number of groups. Simulated processes share a catalog, but not this.</summary>
+    public GroupCount Count { get; init; } = Catalog.Count;
+
+    public required int MaxGroups { get; init; }
+
+    public required long SplitAtBytes { get; init; }
+
+    public required TimeSpan SplitAfter { get; init; }
+
+    public required TimeSpan StartTimeout { get; init; }
+
+    public required TimeSpan HandlerTimeout { get; init; }
+
+    public required int MaxActiveActors { get; init; }
+
+    public required int RecentCommands { get; init; }
+
+    /// <inheritdoc cref="ActorHost.LatestFormat"/>
+    public int LatestFormat { get; init; } = Formats.Latest;
+
+    public MoveLimits MoveLimits { get; init; } = MoveLimits.Default;
+}
