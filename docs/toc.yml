@@ -1,133 +1,149 @@
-- name: Overview
+- name: Start
   href: README.md
-- name: Get started
-  href: get-started.md
-- name: Learn Raft
-  href: learn.md
-- name: Install
-  href: install.md
   items:
-    - name: Run a cluster
-      href: cluster.md
-    - name: Aspire
-      href: aspire.md
-    - name: Placement
-      href: placement.md
-    - name: Kubernetes
-      href: kubernetes.md
-    - name: Security
-      href: security.md
-    - name: Signed log
-      href: signed-log.md
-- name: Hosting
-  href: hosting.md
-- name: Embed
-  href: embed.md
-- name: Leases, transactions and locks
-  href: leases.md
-- name: DistributedLock
-  href: distributed-lock.md
-- name: Akka.Persistence
-  href: persistence.md
-- name: A lease for Akka.Cluster
-  href: akka-lease.md
-- name: Replicated actors
-  href: actors.md
+    - name: Get started
+      href: get-started.md
+    - name: Install
+      href: install.md
+- name: Concepts
+  href: concepts.md
   items:
-    - name: Interfaces and references
-      href: actors/interfaces.md
-    - name: State
-      href: actors/state.md
-    - name: Calls, messages and transactions
-      href: actors/calls.md
-    - name: Reminders and timers
-      href: actors/reminders.md
-    - name: Failed messages
-      href: actors/failed-messages.md
-    - name: Subscriptions
-      href: actors/subscriptions.md
-    - name: Request context and filters
-      href: actors/context.md
-    - name: Test actors
-      href: actors/testing.md
-    - name: A client that is not a node
-      href: actors/clients.md
-    - name: Change an actor in use
-      href: actors/change.md
-    - name: Splits
-      href: actors/splits.md
-    - name: Limits
-      href: actors/limits.md
     - name: From Orleans
       href: from-orleans.md
-- name: Operate
-  href: operate/README.md
+    - name: Comparison
+      href: comparison.md
+    - name: Learn Raft
+      href: learn.md
+- name: Tutorial
+  href: tutorial.md
+- name: How-to
   items:
-    - name: Check the health
-      href: operate/health.md
-    - name: Restart
-      href: operate/restart.md
-    - name: Transfer the leadership
-      href: operate/transfer-leadership.md
-    - name: Upgrade
-      href: operate/upgrade.md
-    - name: Back up and restore
-      href: operate/backup.md
-    - name: Renew certificates
-      href: operate/certificates.md
-    - name: Snapshots
-      href: operate/snapshots.md
-    - name: A large state
-      href: operate/state-store.md
-    - name: A faulty state machine
-      href: operate/state-machine.md
-    - name: Add a node
-      href: operate/add-node.md
-    - name: Remove a node
-      href: operate/remove-node.md
-    - name: Drain a process
-      href: operate/drain.md
-    - name: Replace a machine
-      href: operate/replace-machine.md
-    - name: Create and drop groups
-      href: operate/groups.md
-    - name: A disk died
-      href: operate/lost-disk.md
-    - name: A majority is gone
-      href: operate/lost-majority.md
-    - name: A journal is damaged
-      href: operate/damaged-journal.md
-    - name: A disk is full
-      href: operate/full-disk.md
-    - name: A disk fails
-      href: operate/failing-disk.md
-    - name: The quota is exceeded
-      href: operate/quota.md
-    - name: Journals in PostgreSQL
-      href: operate/postgresql.md
-    - name: Consistency of reads
-      href: operate/read-consistency.md
-    - name: 429, 503, 504 and 507
-      href: operate/errors.md
-    - name: Repeat a write
-      href: operate/repeat-write.md
-    - name: Scripts on the leader
-      href: operate/leader-scripts.md
-    - name: How nodes find each other
-      href: operate/discovery.md
-    - name: A network partition
-      href: operate/partition.md
-    - name: A wrong address
-      href: operate/wrong-address.md
-    - name: The data of containers
-      href: operate/container-data.md
-    - name: Scale containers
-      href: operate/scale-containers.md
-- name: Simulate your own state machine
-  href: simulate-your-own.md
-  items:
-    - name: Faults and checks
-      href: simulate.md
+    - name: Replicated actors
+      href: actors.md
+      items:
+        - name: Interfaces and references
+          href: actors/interfaces.md
+        - name: State
+          href: actors/state.md
+        - name: Calls, messages and transactions
+          href: actors/calls.md
+        - name: Reminders and timers
+          href: actors/reminders.md
+        - name: Failed messages
+          href: actors/failed-messages.md
+        - name: Subscriptions
+          href: actors/subscriptions.md
+        - name: Request context and filters
+          href: actors/context.md
+        - name: Test actors
+          href: actors/testing.md
+        - name: A client that is not a node
+          href: actors/clients.md
+        - name: Change an actor in use
+          href: actors/change.md
+        - name: Splits
+          href: actors/splits.md
+        - name: Limits
+          href: actors/limits.md
+    - name: Host a service
+      href: hosting.md
+    - name: A state machine of your own
+      href: embed.md
+    - name: Store and locks
+      items:
+        - name: Leases, transactions and locks
+          href: leases.md
+        - name: DistributedLock
+          href: distributed-lock.md
+    - name: Akka.NET plugins
+      items:
+        - name: Akka.Persistence
+          href: persistence.md
+        - name: A lease for Akka.Cluster
+          href: akka-lease.md
+    - name: Deploy
+      items:
+        - name: Run a cluster
+          href: cluster.md
+        - name: Aspire
+          href: aspire.md
+        - name: Placement
+          href: placement.md
+        - name: Kubernetes
+          href: kubernetes.md
+        - name: Security
+          href: security.md
+        - name: Signed log
+          href: signed-log.md
+    - name: Operate
+      href: operate/README.md
+      items:
+        - name: Check the health
+          href: operate/health.md
+        - name: Restart
+          href: operate/restart.md
+        - name: Transfer the leadership
+          href: operate/transfer-leadership.md
+        - name: Upgrade
+          href: operate/upgrade.md
+        - name: Back up and restore
+          href: operate/backup.md
+        - name: Renew certificates
+          href: operate/certificates.md
+        - name: Snapshots
+          href: operate/snapshots.md
+        - name: A large state
+          href: operate/state-store.md
+        - name: A faulty state machine
+          href: operate/state-machine.md
+        - name: Add a node
+          href: operate/add-node.md
+        - name: Remove a node
+          href: operate/remove-node.md
+        - name: Drain a process
+          href: operate/drain.md
+        - name: Replace a machine
+          href: operate/replace-machine.md
+        - name: Create and drop groups
+          href: operate/groups.md
+        - name: A disk died
+          href: operate/lost-disk.md
+        - name: A majority is gone
+          href: operate/lost-majority.md
+        - name: A journal is damaged
+          href: operate/damaged-journal.md
+        - name: A disk is full
+          href: operate/full-disk.md
+        - name: A disk fails
+          href: operate/failing-disk.md
+        - name: The quota is exceeded
+          href: operate/quota.md
+        - name: Journals in PostgreSQL
+          href: operate/postgresql.md
+        - name: Consistency of reads
+          href: operate/read-consistency.md
+        - name: 429, 503, 504 and 507
+          href: operate/errors.md
+        - name: Repeat a write
+          href: operate/repeat-write.md
+        - name: Scripts on the leader
+          href: operate/leader-scripts.md
+        - name: How nodes find each other
+          href: operate/discovery.md
+        - name: A network partition
+          href: operate/partition.md
+        - name: A wrong address
+          href: operate/wrong-address.md
+        - name: The data of containers
+          href: operate/container-data.md
+        - name: Scale containers
+          href: operate/scale-containers.md
+    - name: Test
+      items:
+        - name: Simulate your own state machine
+          href: simulate-your-own.md
+        - name: Faults and checks
+          href: simulate.md
 - name: Reference
   items:
     - name: Configuration
@@ -144,18 +160,19 @@
       href: dashboard.md
     - name: Wire and journal formats
       href: formats.md
+    - name: Performance
+      href: performance.md
     - name: Glossary
       href: glossary.md
-- name: How it works
-  href: how-it-works.md
+- name: Design
+  href: design/README.md
   items:
+    - name: How it works
+      href: how-it-works.md
     - name: From the paper to the code
       href: paper-to-code.md
     - name: Hazards
       href: hazards.md
-- name: Design
-  href: design/README.md
-  items:
     - name: The node
       href: design/node.md
     - name: The journal
@@ -198,7 +215,3 @@
       href: design/simulation.md
     - name: Tooling
       href: design/tooling.md
-- name: Performance
-  href: performance.md
-- name: Comparison
-  href: comparison.md
