@@ -96,26 +96,20 @@
           href: operate/state-store.md
         - name: A faulty state machine
           href: operate/state-machine.md
-        - name: Add a node
-          href: operate/add-node.md
-        - name: Remove a node
-          href: operate/remove-node.md
-        - name: Drain a process
+        - name: Add, remove or replace a node
+          href: operate/members.md
+        - name: Drain a node
           href: operate/drain.md
-        - name: Replace a machine
-          href: operate/replace-machine.md
         - name: Create and drop groups
           href: operate/groups.md
         - name: A disk died
           href: operate/lost-disk.md
         - name: A majority is gone
           href: operate/lost-majority.md
-        - name: A journal is damaged
+        - name: A disk fails or a journal is damaged
           href: operate/damaged-journal.md
         - name: A disk is full
           href: operate/full-disk.md
-        - name: A disk fails
-          href: operate/failing-disk.md
         - name: The quota is exceeded
           href: operate/quota.md
         - name: Journals in PostgreSQL
@@ -132,12 +126,8 @@
           href: operate/discovery.md
         - name: A network partition
           href: operate/partition.md
-        - name: A wrong address
-          href: operate/wrong-address.md
-        - name: The data of containers
-          href: operate/container-data.md
-        - name: Scale containers
-          href: operate/scale-containers.md
+        - name: Containers
+          href: operate/containers.md
     - name: Test
       items:
         - name: Simulate your own state machine
