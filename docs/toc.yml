@@ -132,7 +132,7 @@
       items:
         - name: Simulate your own state machine
           href: simulate-your-own.md
-        - name: Faults and checks
+        - name: Run the simulation
           href: simulate.md
 - name: Reference
   items:

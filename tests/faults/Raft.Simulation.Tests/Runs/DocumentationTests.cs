@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Raft.Simulation.Tests.Runs;
 
-/// <summary>docs/simulate.md lists exactly the existing faults and checks.</summary>
+/// <summary>docs/design/simulation.md lists exactly the existing faults and checks.</summary>
 public sealed class DocumentationTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(Root(), "docs", "simulate.md"));
+    private static readonly string Page = File.ReadAllText(Path.Combine(Root(), "docs", "design", "simulation.md"));
 
     [Fact]
     public void Every_kind_of_fault_is_in_the_table() =>
