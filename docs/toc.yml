@@ -148,8 +148,6 @@
       href: observe.md
     - name: Dashboard
       href: dashboard.md
-    - name: Wire and journal formats
-      href: formats.md
     - name: Performance
       href: performance.md
     - name: Glossary
@@ -201,6 +199,8 @@
       href: design/slots.md
     - name: Security
       href: design/security.md
+    - name: Wire and journal formats
+      href: formats.md
     - name: Simulation
       href: design/simulation.md
     - name: Tooling
