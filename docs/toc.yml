@@ -205,3 +205,5 @@
       href: design/simulation.md
     - name: Tooling
       href: design/tooling.md
+    - name: Upgrades
+      href: design/upgrades.md
