@@ -189,14 +189,20 @@
       href: design/akka-lease.md
     - name: Groups
       href: design/groups.md
+    - name: Hosting and packages
+      href: design/hosting.md
     - name: Placement
       href: design/placement.md
     - name: State machines and actors
       href: design/actors.md
+    - name: Stored values
+      href: design/values.md
     - name: Shapes and migrations
       href: design/shapes.md
     - name: Slots
       href: design/slots.md
+    - name: The samples of Orleans
+      href: design/orleans-samples.md
     - name: Security
       href: design/security.md
     - name: Wire and journal formats
