@@ -6,15 +6,16 @@ using Akka.Hosting.Logging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
+using Raft.Actors.Reporting;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace Raft.Hosting;
 
 /// <summary>
-/// Akka.Hosting's logger, with categories below <c>Raft</c> for the lines of Raft's classes. That logger has one category for all
-/// lines, and no way to change it but its factory.
+/// Gives the lines of Raft's classes categories below <c>Raft</c>. Akka.Hosting's logger has one category for all lines, and no
+/// way to change it but its factory.
 /// </summary>
-internal sealed class RaftLogger : LoggerFactoryLogger
+internal sealed class RaftLogger : FilteredLogger
 {
     private const string Former = "Akka.Actor.ActorSystem";
 
@@ -33,8 +34,8 @@ internal sealed class RaftLogger : LoggerFactoryLogger
     public static void AddTo(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
         var loggers = akka.Configuration.GetOrElse(Config.Empty).GetStringList("akka.loggers", []);
-        bool IsOfHosting(string logger) =>
-            logger.StartsWith($"{typeof(LoggerFactoryLogger).FullName},", StringComparison.Ordinal);
+        static bool IsOfHosting(string logger) =>
+            Type.GetType(logger) is { } type && (type == typeof(LoggerFactoryLogger) || type == typeof(FilteredLogger));
         if (!loggers.Any(IsOfHosting)) return;
         var given = akka.Setups.OfType<LoggerFactorySetup>().FirstOrDefault();
         if (given is not null) akka.Setups.Remove(given);

@@ -6,7 +6,7 @@ using Akka.Hosting.Logging;
 namespace Raft.Actors.Reporting;
 
 /// <summary>The logger of <c>AddLoggerFactory</c>, which by itself ignores the filters of Akka.NET.</summary>
-internal sealed partial class FilteredLogger : LoggerFactoryLogger
+internal partial class FilteredLogger : LoggerFactoryLogger
 {
     private readonly NoiseFilter? _filter = NoiseFilter.Of(Context.System);
 

@@ -122,6 +122,15 @@ public sealed class GuestTests : IDisposable
         Assert.StartsWith("Raft.Node: ", await _log.WithAsync("→ leader"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_nodes_lines_name_their_group_and_the_noise_of_Akka_is_left_out()
+    {
+        await using var service = await Service.StartAsync(Builder().Build());
+
+        Assert.StartsWith("Raft.Node: actors-0: ", await _log.WithAsync("→ leader"), StringComparison.Ordinal);
+        Assert.DoesNotContain(_log.All, line => line.Contains("Remoting started", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("Akka=Error", false)]
     [InlineData("Akka.Actor.ActorSystem=Error", false)]
