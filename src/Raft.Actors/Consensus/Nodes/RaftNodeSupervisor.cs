@@ -44,6 +44,12 @@ internal sealed class RaftNodeSupervisor(
     private IActorRef? _running;
     private IActorRef? _vacating;
 
+    /// <summary>
+    /// The delivery of a replica that has left, until it has stopped. That of the next replica waits for its name.
+    /// </summary>
+    private IActorRef? _formerDelivery;
+    private (DeliverEffects Effects, IActorRef Sender)? _nextDelivery;
+
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static string NameOf(GroupId group) => $"raft-{group}";
@@ -78,6 +84,7 @@ internal sealed class RaftNodeSupervisor(
             case NodeHaltedException unusable: Halt(unusable.Message); break;
             case StayDown down: OnStayDown(down.Reason); break;
             case JournalAnswers: OnJournalAnswers(); break;
+            case Terminated ended when ended.ActorRef.Equals(_formerDelivery): OnFormerDeliveryEnded(); break;
             case Terminated: OnTerminated(); break;
             case StartAgain: StartNode(); break;
             case Occupy occupy: OnOccupy(occupy); break;
@@ -136,8 +143,20 @@ internal sealed class RaftNodeSupervisor(
         foreach (var listener in _listeners) listener.Tell(changed);
     }
 
+    private void OnFormerDeliveryEnded()
+    {
+        if (_nextDelivery is var (effects, sender)) Self.Tell(effects, sender);
+        (_formerDelivery, _nextDelivery) = (null, null);
+    }
+
     private void OnDeliverEffects(DeliverEffects effects)
     {
+        if (_formerDelivery is not null && _nextDelivery is null)
+        {
+            _nextDelivery = (effects, Sender);
+            return;
+        }
+
         if (!Context.Child(EffectDelivery.Name).IsNobody())
         {
             Sender.Tell(new Status.Failure(new InvalidOperationException(
@@ -181,7 +200,9 @@ internal sealed class RaftNodeSupervisor(
         (node, _vacating) = (null, Sender);
         if (vacant is not null) _listeners.Clear();
         Timers.CancelAll();
-        Context.Child(EffectDelivery.Name).Tell(PoisonPill.Instance);
+        _nextDelivery = null;
+        if (Context.Child(EffectDelivery.Name) is var delivery && !delivery.IsNobody())
+            (_formerDelivery = Context.Watch(delivery)).Tell(PoisonPill.Instance);
         if (_running is null) OnTerminated();
         else Context.Stop(_running);
     }
