@@ -16,6 +16,8 @@ services:
       Raft__Discovery: node
       Raft__Certificates: /certs
       Raft__Placement: "true"
+      # A further replica gets a share of the actors once it has stayed this long, so that a passing one splits nothing.
+      Raft__Actors__SplitAfter: ${SPLIT_AFTER:-30m}
       # How long a replica that stops may take to hand its data over. Keep stop_grace_period 30 s above it.
       Raft__DrainOnStop: 90s
       # Without it, the service creates a token in /data/operator/token.

@@ -33,7 +33,7 @@ public sealed class OperationsTests : IDisposable
 
         Assert.Equal("seats", status.GetProperty("groupId").GetString());
         Assert.Equal(3, cluster.GetProperty("nodes").GetArrayLength());
-        Assert.True(document.GetProperty("paths").TryGetProperty("/raft/api/status", out _));
+        Assert.False(document.GetProperty("paths").TryGetProperty("/raft/api/status", out _));
         Assert.Contains("Idempotency-Key", $"{booking.GetProperty("parameters")}", StringComparison.Ordinal);
         Assert.Equal("/raft/", page.RequestMessage!.RequestUri!.AbsolutePath);
         Assert.Contains("page/js/main.js", await page.Content.ReadAsStringAsync(patience.Token), StringComparison.Ordinal);

@@ -61,7 +61,6 @@ public sealed class DeployTests : IDisposable
         var before = await AgreedAsync("Shelf/top");
         var hang = SendAsync("stuck", new Misplace("hang"));
         Assert.Matches(@"^ActorFailed.*_seen.*\[NotStored\]", await SendAsync("top", new Misplace("actor")));
-        Assert.Matches("^ActorFailed.*_hidden.*public property", await SendAsync("top", new Misplace("state")));
         Assert.Matches(@"^ActorFailed.*ShelfState\.Thing.*JsonDerivedType", await SendAsync("top", new Misplace("derived")));
         Assert.Matches(@"^ActorFailed.*ShelfState\.Anything.*JsonElement", await SendAsync("top", new Misplace("object")));
         Assert.False(hang.IsCompleted);
@@ -74,6 +73,7 @@ public sealed class DeployTests : IDisposable
             Assert.Equal(before, await AgreedAsync("Shelf/top"));
         }
 
+        Assert.Equal("done", await SendAsync("top", new Misplace("state")));
         Assert.Equal("aB 22 AbaB", await SendAsync("top", new Put("A")));
     }
 

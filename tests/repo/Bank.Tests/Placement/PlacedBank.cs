@@ -35,7 +35,7 @@ internal static class PlacedBank
             .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
             .WithReplicatedActors("bank", actors =>
             {
-                actors.Version = 2;
+                (actors.Version, actors.SplitAfter) = (2, TimeSpan.Zero);
                 actors.Add<Account>().Add<Register>().Deliver<Receipt>(new Receipts(Path.Combine(data, "receipts")).SaveAsync);
                 actors.Raft = raft =>
                 {

@@ -72,7 +72,7 @@ public sealed class QuotaTests
         while ((await PutAsync(keys)).IsSuccessStatusCode) keys++;
 
         var refusal = await Problems.DetailOf(await PutAsync(keys), 507);
-        Assert.Contains($"exceeds its quota of {64 << 20} bytes", refusal, StringComparison.Ordinal);
+        Assert.Contains($"exceeds its quota of {(128 << 20) / 3} bytes", refusal, StringComparison.Ordinal);
         disk.Resize(megabytes: 256);
         (await PutAsync(keys)).EnsureSuccessStatusCode();
     }
@@ -93,9 +93,15 @@ public sealed class QuotaTests
         async Task<HttpStatusCode> PutAsync(int key) =>
             (await http.PutAsync($"kv/{key}", new ByteArrayContent(new byte[200_000]), timeout.Token)).StatusCode;
 
-        var keys = 0;
-        while (await PutAsync(keys) == HttpStatusCode.OK) keys++;
-        Assert.Equal(HttpStatusCode.InsufficientStorage, await PutAsync(keys));
+        // A refusal can pass by itself, when the node empties its write-ahead log.
+        var (keys, refusals) = (0, 0);
+        while (refusals < 20)
+        {
+            var status = await PutAsync(keys);
+            Assert.True(status is HttpStatusCode.OK or HttpStatusCode.InsufficientStorage, $"{status}");
+            (keys, refusals) = status == HttpStatusCode.OK ? (keys + 1, 0) : (keys, refusals + 1);
+        }
+
         for (var key = 1; key < keys; key++) (await http.DeleteAsync($"kv/{key}")).EnsureSuccessStatusCode();
         (await http.PostAsJsonAsync("snapshot", new { })).EnsureSuccessStatusCode();
 

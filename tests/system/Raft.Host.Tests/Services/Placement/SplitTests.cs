@@ -54,7 +54,7 @@ public sealed class SplitTests
     [Trait(Lane.Name, Lane.Soak)]
     public async Task A_service_that_grows_under_load_splits_by_itself_and_neither_loses_nor_doubles_a_command()
     {
-        await using var fleet = new Fleet();
+        await using var fleet = new Fleet { Tills = actors => actors.SplitAfter = TimeSpan.Zero };
         await fleet.StartAsync(1, 2, 3);
         using var stop = new CancellationTokenSource();
         var paid = Names.Select((name, i) => PayUntilAsync(fleet.ActorsOf(1 + (i % 3)).Get<Till>(name), stop.Token)).ToArray();
@@ -75,7 +75,7 @@ public sealed class SplitTests
     [Trait(Lane.Name, Lane.Soak)]
     public async Task After_a_split_and_a_redeployment_all_groups_get_the_version_and_a_client_outside_finds_the_actors()
     {
-        await using var fleet = new Fleet();
+        await using var fleet = new Fleet { Tills = actors => actors.SplitAfter = TimeSpan.Zero };
         await fleet.StartAsync(1, 2, 3);
         await EachAsync(fleet.ActorsOf(1), till => till.AskAsync(new Pass(0)));
         await IsSpreadAsync(fleet, 1, groups: 3);
