@@ -112,7 +112,7 @@ public static class RaftEndpointExtensions
         {
             var http = context.HttpContext;
             var inApi = ((RouteEndpoint)http.GetEndpoint()!).RoutePattern.RawText!.Split($"{DashboardPage.StandardApi}/")[^1];
-            await guard.AdmitAsync(http, inApi, Roles.Needed(http.Request.Method, inApi)).ConfigureAwait(false);
+            await guard.AuthorizeAsync(http, inApi, Roles.Needed(http.Request.Method, inApi)).ConfigureAwait(false);
             return await next(context).ConfigureAwait(false);
         });
         new AccessRoutes(access, tokens, TimeProvider.System).Map(api, options.AllowChanges);

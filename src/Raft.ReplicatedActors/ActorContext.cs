@@ -252,7 +252,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     internal IReadOnlyList<RecordedAction> Close() => _actions.Close();
 
     /// <summary>
-    /// Before the version upgrade, messages are written when the handler has returned, as nodes of db5aba17 do it.
+    /// Before the version upgrade, messages are written when the handler has returned, as nodes of release 0.2 do it.
     /// </summary>
     /// <exception cref="ActorDefinitionException">The context is that of a query.</exception>
     /// <exception cref="InvalidOperationException">The handler has ended.</exception>

@@ -29,7 +29,7 @@ internal static partial class ActorLog
     [LoggerMessage(
         5,
         LogLevel.Warning,
-        "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}",
+        "The actors of {Group} run as in release 0.2 until these members answer with this release, or are removed: {Members}",
         EventName = "SwitchWaits")]
     public static partial void UpgradeWaits(ILogger log, string group, IReadOnlyList<string> members);
 
@@ -39,7 +39,7 @@ internal static partial class ActorLog
         "A command of {Group} has lost data, and will fail after the switch. Mend this before you upgrade the last node. {Why}")]
     public static partial void WouldFail(ILogger log, string group, string why);
 
-    [LoggerMessage(7, LogLevel.Warning, "{Why} The command succeeds only because {Group} was upgraded from db5aba17.")]
+    [LoggerMessage(7, LogLevel.Warning, "{Why} The command succeeds only because {Group} was upgraded from release 0.2.")]
     public static partial void UnstoredField(ILogger log, string why, string group);
 
     [LoggerMessage(

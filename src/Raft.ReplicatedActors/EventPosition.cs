@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
@@ -73,6 +74,7 @@ public readonly struct EventPosition : IEquatable<EventPosition>, IParsable<Even
 }
 
 /// <summary>Writes a position as its text. It is public for source-generated serializers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EventPositionConverter : JsonConverter<EventPosition>
 {
     /// <inheritdoc/>

@@ -36,7 +36,7 @@ public abstract class ReplicatedActor
     /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
     internal Action? RequireUnchangedFields { get; set; }
 
-    /// <summary>If set, it learns of such a change instead, and the command succeeds as it did in db5aba17.</summary>
+    /// <summary>If set, it learns of such a change instead, and the command succeeds as it did in release 0.2.</summary>
     internal Action<string>? OnChangedField { get; set; }
 
     /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>
@@ -48,7 +48,7 @@ public abstract class ReplicatedActor
     /// <summary>Whether the calling code does not belong to the handler that is using this object.</summary>
     private protected bool IsLate => _onLateWork is not null && (_handler is not { } own || RunningHandler.Current != own);
 
-    /// <summary>Whether every node runs the handlers, which must then behave as in db5aba17.</summary>
+    /// <summary>Whether every node runs the handlers, which must then behave as in release 0.2.</summary>
     private protected bool IsReplayed => _context is { IsReplayed: true };
 
     /// <summary>

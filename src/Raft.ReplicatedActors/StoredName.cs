@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Raft.ReplicatedActors;
 
 /// <summary>The names by which the log knows a type. Journals contain them, so their form never changes.</summary>
-/// <param name="Short">The only name that releases up to a8431fab store: <c>Put`1</c>.</param>
+/// <param name="Short">The only name that releases up to 0.3 store: <c>Put`1</c>.</param>
 /// <param name="Local">The name with its type arguments, which a move does not change: <c>Put&lt;Order&gt;</c>.</param>
 /// <param name="Full">The unique name, with namespaces and enclosing classes: <c>Shop.Put&lt;Shop.Order&gt;</c>.</param>
 internal sealed record StoredName(string Short, string Local, string Full)

@@ -22,7 +22,7 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
     /// <param name="inApi">The pattern of its route below the prefix of the API; null for a route elsewhere.</param>
     /// <param name="needed">The role that it needs.</param>
     /// <exception cref="RequestProblemException">It may not run.</exception>
-    public async ValueTask AdmitAsync(HttpContext context, string? inApi, Role needed)
+    public async ValueTask AuthorizeAsync(HttpContext context, string? inApi, Role needed)
     {
         var secret = BearerToken.Of(context.Request);
         var caller = await tokens.FindAsync(secret, mayBeStale: needed == Role.Read).ConfigureAwait(false);

@@ -11,7 +11,7 @@ internal sealed record KindsAnswer(
     IReadOnlyList<BusyActorAnswer> Busiest,
     [property: Description("The nodes whose processes have reported their calls.")] IReadOnlyList<string> Processes)
 {
-    [Description("The groups whose upgrade from db5aba17 is not over in this process; absent if there are none.")]
+    [Description("The groups whose upgrade from release 0.2 is not over in this process; absent if there are none.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnswitchedGroupAnswer>? Unswitched { get; init; }
 

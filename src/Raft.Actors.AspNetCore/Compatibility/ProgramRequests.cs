@@ -6,7 +6,7 @@ using Microsoft.Net.Http.Headers;
 namespace Raft.Actors.AspNetCore.Compatibility;
 
 /// <summary>
-/// Requests that scripts, probes and scrapers sent to release f196415, which had no guard against pages of other sites. They
+/// Requests that scripts, probes and scrapers sent to release 0.1, which had no guard against pages of other sites. They
 /// pass the guard because no page can make a browser send them.
 /// </summary>
 internal static class ProgramRequests

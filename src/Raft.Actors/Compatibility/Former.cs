@@ -5,7 +5,7 @@ using Raft.Actors.Configuration;
 namespace Raft.Actors.Compatibility;
 
 /// <summary>
-/// What this assembly must do for programs of release f196415. The rest is in the assembly Raft.Akka, where programs of later
+/// What this assembly must do for programs of release 0.1. The rest is in the assembly Raft.Akka, where programs of later
 /// releases don't see it: some of its names would be ambiguous for them.
 /// </summary>
 internal static class Former

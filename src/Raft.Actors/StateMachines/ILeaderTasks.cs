@@ -35,7 +35,7 @@ internal interface ILeaderTerm
 /// <summary>The settings of a leader that concern its tasks.</summary>
 /// <param name="ClockDrift"><c>raft.max-clock-drift</c>.</param>
 /// <param name="HeartbeatInterval"><c>raft.heartbeat-interval</c>.</param>
-/// <param name="CheckpointInterval"><c>raft.timer-checkpoint-interval</c>.</param>
+/// <param name="TimeRecordInterval"><c>raft.timer-checkpoint-interval</c>.</param>
 /// <param name="MaxEntryBytes">Maximum size of a command in bytes.</param>
 internal sealed record LeaderTaskLimits(
-    double ClockDrift, TimeSpan HeartbeatInterval, TimeSpan CheckpointInterval, int MaxEntryBytes);
+    double ClockDrift, TimeSpan HeartbeatInterval, TimeSpan TimeRecordInterval, int MaxEntryBytes);

@@ -14,19 +14,19 @@ internal sealed class ReplicaHashes(int version)
     /// <summary>
     /// Replicas are at different indexes, so each remembers its hashes where the log time passes a multiple of this.
     /// </summary>
-    public static readonly TimeSpan CheckpointInterval = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(100);
 
-    private const int MaxCheckpoints = 128;
+    private const int MaxSamples = 128;
 
     private readonly Lock _lock = new();
-    private readonly Queue<Point> _checkpoints = new();
+    private readonly Queue<Point> _samples = new();
 
     // Only the state machine's actor uses these two, so a command takes no lock.
     private ulong _results;
     private ulong _skips;
 
     private Point _newest;
-    private LogIndex _newestCheckpoint;
+    private LogIndex _newestSample;
     private LogIndex _origin;
     private ulong _adopted;
     private (LogIndex Index, ulong Hash, bool IsOfRows) _state;
@@ -36,11 +36,11 @@ internal sealed class ReplicaHashes(int version)
     public IReadOnlyList<LogIndex> Skipped => _skipped;
 
     /// <summary>The last applied entry, and the newest one whose hashes every replica remembers for a while.</summary>
-    public (LogIndex Applied, LogIndex Checkpoint) Newest
+    public (LogIndex Applied, LogIndex Sample) Newest
     {
         get
         {
-            lock (_lock) return (_newest.Index, _newestCheckpoint);
+            lock (_lock) return (_newest.Index, _newestSample);
         }
     }
 
@@ -57,13 +57,13 @@ internal sealed class ReplicaHashes(int version)
     }
 
     /// <summary>Remembers the hashes of the entries up to this one, which is the last applied one.</summary>
-    public void AddCheckpoint(LogIndex last)
+    public void AddSample(LogIndex last)
     {
         lock (_lock)
         {
-            if (_checkpoints.Count == MaxCheckpoints) _checkpoints.Dequeue();
-            _checkpoints.Enqueue(new Point(last, _results, _skips));
-            _newestCheckpoint = last;
+            if (_samples.Count == MaxSamples) _samples.Dequeue();
+            _samples.Enqueue(new Point(last, _results, _skips));
+            _newestSample = last;
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class ReplicaHashes(int version)
         lock (_lock)
         {
             if (_newest.Index == index) return FingerprintOf(_newest);
-            foreach (var point in _checkpoints)
+            foreach (var point in _samples)
             {
                 if (point.Index == index) return FingerprintOf(point);
             }
@@ -123,8 +123,8 @@ internal sealed class ReplicaHashes(int version)
         _skipped = [.. stored?.Skipped ?? []];
         lock (_lock)
         {
-            _checkpoints.Clear();
-            (_newest, _newestCheckpoint) = (new Point(index, _results, _skips), LogIndex.Zero);
+            _samples.Clear();
+            (_newest, _newestSample) = (new Point(index, _results, _skips), LogIndex.Zero);
             (_origin, _adopted) = (kept?.Origin ?? index, 0);
             _state = kept is null ? default : (kept.StateIndex, kept.State, kept.IsOfRows);
         }

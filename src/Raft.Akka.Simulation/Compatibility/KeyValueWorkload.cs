@@ -1,5 +1,6 @@
 extern alias current;
 
+using System.ComponentModel;
 using Raft.Actors.StateMachines;
 using Current = current::Raft.Simulation.Workloads.KeyValueWorkload;
 
@@ -7,6 +8,7 @@ namespace Raft.Simulation.Workloads;
 
 /// <summary>Reads and writes of the key-value store, which must be linearizable.</summary>
 [Obsolete("Use the default of SimulationOptions.Workload.", DiagnosticId = FormerSimulationMembers.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeyValueWorkload : Workload
 {
     private readonly Current _workload = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Clients;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Groups;
@@ -10,6 +11,7 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>Turns the exceptions of a group into the second results of <see cref="IRaftGroup"/>.</summary>
 [Obsolete("Use Raft.Actors.Groups.IRaftGroup.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class GroupAdapter : IRaftGroup
 {
     private readonly Groups.IRaftGroup _group;

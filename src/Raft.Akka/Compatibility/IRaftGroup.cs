@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Clients;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Hosting.Feeds;
@@ -9,6 +10,7 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>A group whose methods return a refusal beside the result, where <see cref="Groups.IRaftGroup"/> throws it.</summary>
 [Obsolete("Use Raft.Actors.Groups.IRaftGroup, whose methods throw in place of a second result.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IRaftGroup
 {
     NodeId? Self { get; }

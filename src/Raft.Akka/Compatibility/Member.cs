@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Protocol;
@@ -9,6 +10,7 @@ namespace Raft.Actors.Membership;
 /// <c>Member</c> in every file.
 /// </summary>
 [Obsolete("Use RaftMember.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Member(NodeId Id, string Host, int Port)
 {
     public string Address => ((RaftMember)this).Address;

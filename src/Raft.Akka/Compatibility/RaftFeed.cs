@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Monitoring;
 
@@ -5,6 +6,7 @@ namespace Raft.Actors.Hosting.Feeds;
 
 /// <summary>The live state of a group.</summary>
 [Obsolete("Use Raft.Actors.Monitoring.RaftMonitor, which is the group's Monitor.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftFeed
 {
     private readonly RaftMonitor _monitor;

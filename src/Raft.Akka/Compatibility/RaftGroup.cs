@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Raft.Actors.Compatibility;
@@ -10,6 +11,7 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>This process's node of a group.</summary>
 [Obsolete("Use Raft.Actors.Groups.RaftGroup.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftGroup : GroupAdapter
 {
     private static readonly ConditionalWeakTable<Groups.RaftGroup, RaftGroup> Adapters = [];
@@ -35,5 +37,6 @@ public sealed class RaftGroup : GroupAdapter
 
 /// <summary>Access to a group from a process without a node.</summary>
 [Obsolete("Use Raft.Actors.Groups.RaftGateway.", DiagnosticId = Former.Warning)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftGateway(ActorSystem system, NodeDirectory directory)
     : GroupAdapter(new Groups.RaftGateway(system, directory));

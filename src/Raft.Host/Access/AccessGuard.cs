@@ -21,7 +21,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenGuard? tokens, Client
             var inApi = route?.StartsWith(_prefix, StringComparison.Ordinal) == true ? route[_prefix.Length..] : null;
             var needed = Needed(context, route, inApi);
             if (needed == Role.None) limits.Count(context, caller: null);
-            else await tokens!.AdmitAsync(context, inApi, needed).ConfigureAwait(false);
+            else await tokens!.AuthorizeAsync(context, inApi, needed).ConfigureAwait(false);
         }
         catch (Exception e) when (KnownProblems.Of(e) is { } problem)
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
+using Raft.Host.Commands.Using;
 using Raft.Host.Launching;
 
 namespace Raft.Host.Commands;

@@ -6,7 +6,7 @@ using Raft.Actors.AspNetCore.Answers;
 
 namespace Raft.Host.Compatibility;
 
-/// <summary>Lets the command line understand a node of release f196415, which it meets during a rolling upgrade.</summary>
+/// <summary>Lets the command line understand a node of release 0.1, which it meets during a rolling upgrade.</summary>
 internal static class FormerNodes
 {
     /// <summary>Fills in the fields that such a node does not send.</summary>

@@ -2,7 +2,7 @@ using Microsoft.OpenApi;
 
 namespace Raft.Host.Compatibility;
 
-/// <summary>The names that schemas had in the OpenAPI document of release f196415. Generated clients have such classes.</summary>
+/// <summary>The names that schemas had in the OpenAPI document of release 0.1. Generated clients have such classes.</summary>
 internal static class FormerSchemas
 {
     private static readonly (string Former, string Current)[] Names =

@@ -19,7 +19,7 @@ internal sealed class PlainHttp(ApiOptions options, ClientLimits limits)
         app.UsePathBase(options.BasePath);
         app.UseExceptionProblem();
         app.Use(guard.InvokeAsync);
-        app.Use(AdmitAsync);
+        app.Use(FilterAsync);
         if (options.Security.HasStatusView)
         {
             app.UseGetForHead();
@@ -38,7 +38,7 @@ internal sealed class PlainHttp(ApiOptions options, ClientLimits limits)
         DashboardRoutes.Map(routes, new DashboardPage { Api = options.Prefix, StatusView = StatusViewRoutes.Operations });
     }
 
-    private Task AdmitAsync(HttpContext context, RequestDelegate next)
+    private Task FilterAsync(HttpContext context, RequestDelegate next)
     {
         try
         {

@@ -34,7 +34,7 @@ internal static class KindsText
         foreach (var (group, members) in answer.Unswitched ?? [])
         {
             var why = members.Count == 0 ? "its leader knows for whom it waits" : $"it waits for {string.Join(", ", members)}";
-            output.WriteLine(Terminal.Printable($"{group} has not switched from db5aba17: {why}"));
+            output.WriteLine(Terminal.Printable($"{group} has not switched from release 0.2: {why}"));
         }
 
         WriteTrouble(output, answer);

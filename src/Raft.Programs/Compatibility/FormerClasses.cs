@@ -1,6 +1,6 @@
 namespace Raft.Programs.Compatibility;
 
-/// <summary>The classes that the configuration files of release f196415 name, which operators have edited and kept.</summary>
+/// <summary>The classes that the configuration files of release 0.1 name, which operators have edited and kept.</summary>
 internal static class FormerClasses
 {
     private static readonly (string Former, string Current)[] Names =

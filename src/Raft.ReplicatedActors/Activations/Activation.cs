@@ -1,5 +1,6 @@
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -10,7 +11,7 @@ internal sealed class Activation
 
     public string Key { get; }
 
-    public JobQueue<ActorJob> Waiting { get; } = new(Decider.MaxWaiting);
+    public JobQueue<ActorJob> Waiting { get; } = new(CommandSequencer.MaxWaiting);
 
     /// <summary>Calls within a transaction. They go first, because a command that waits may wait for that transaction.</summary>
     public Queue<ActorJob>? Joining { get; set; }

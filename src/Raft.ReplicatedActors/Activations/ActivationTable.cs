@@ -1,9 +1,11 @@
+using Raft.ReplicatedActors.Activations.Handlers;
+
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>The activations of a leader. An idle one stays for a while, because it has the actor's object and timers.</summary>
 /// <param name="scheduler">Where the handlers run.</param>
 /// <param name="maxIdle">The number of idle activations.</param>
-internal sealed class ActivationTable(ActivationScheduler scheduler, int maxIdle)
+internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
 {
     /// <summary>The number of actors of a group that can have work at the same time.</summary>
     public const int MaxBusy = 16_384;

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -6,9 +7,10 @@ namespace Raft.ReplicatedActors.Activations;
 /// <summary>
 /// A timer of an activation. It waits from the end of one tick to the next, so ticks never pile up. Used on the turn.
 /// </summary>
-/// <param name="decider">The leader's term.</param>
+/// <param name="sequencer">The leader's term.</param>
+/// <param name="scheduler">Runs the handlers.</param>
 /// <param name="change">What the handler has asked for.</param>
-internal sealed class ActivationTimer(Decider decider, TimerChange change)
+internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerScheduler scheduler, TimerChange change)
 {
     /// <summary>The number of timers of one actor.</summary>
     public const int MaxPerActor = 100;
@@ -26,13 +28,13 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     public MessageHandler? Handler => change.Handler;
 
     /// <summary>Activates an actor that was only queried, by a single tick, so that its timers start.</summary>
-    public static void Activate(Decider decider, ActorKind kind, string name)
+    public static void Activate(CommandSequencer sequencer, HandlerScheduler scheduler, ActorKind kind, string name)
     {
-        if (decider.Activations.Find(ActorKey.Of(kind.Name, name)) is not null || decider.IsFull) return;
+        if (sequencer.Activations.Find(ActorKey.Of(kind.Name, name)) is not null || sequencer.IsFull) return;
         var handler = OwnHandler.Calling(kind, method: null);
         var call = new Call { Kind = kind.Name, Name = name, Type = handler.Name, IfExists = true };
         var once = new TimerChange(handler.Name, Period: default, call) { Handler = handler };
-        decider.Submit(call, command: null, timer: new ActivationTimer(decider, once));
+        sequencer.Submit(call, command: null, timer: new ActivationTimer(sequencer, scheduler, once));
     }
 
     /// <summary>Starts and stops the timers of a job that has taken effect.</summary>
@@ -60,7 +62,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
             : change.Period;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
         if (IsStopped || change.Period == TimeSpan.Zero) return;
-        if (change.Period > TimeSpan.Zero || !_hasTicked) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
+        if (change.Period > TimeSpan.Zero || !_hasTicked) _scheduled = scheduler.Turns.Schedule(pause, Tick);
         else Remove();
     }
 
@@ -71,7 +73,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
         {
             if (timers.Remove(one.Name, out var former)) former.Stop();
             if (one.Call is null) continue;
-            if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Decider, one)).Await();
+            if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Sequencer, job.Scheduler, one)).Await();
             else job.Scheduler.LogLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
         }
     }
@@ -79,15 +81,15 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     /// <summary>A timer without a period has had its only tick.</summary>
     private void Remove()
     {
-        var activation = decider.Activations.Find(ActorKey.Of(change.Call!.Kind, change.Call.Name));
+        var activation = sequencer.Activations.Find(ActorKey.Of(change.Call!.Kind, change.Call.Name));
         if (activation?.Timers?.GetValueOrDefault(change.Name) == this) activation.Timers.Remove(change.Name);
     }
 
     private void Tick()
     {
         (var call, _hasTicked) = (change.Call!, true);
-        var lacksSpace = decider.IsFull && !decider.Scheduler.Catalog.FreesSpace(call);
-        if (lacksSpace || decider.Submit(call, command: null, timer: this) is null) Await();
+        var lacksSpace = sequencer.IsFull && !scheduler.Catalog.FreesSpace(call);
+        if (lacksSpace || sequencer.Submit(call, command: null, timer: this) is null) Await();
     }
 
     private void Stop()

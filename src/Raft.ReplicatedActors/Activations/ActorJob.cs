@@ -1,29 +1,34 @@
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
-using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>A message in the queue of an activation: a command, or a call within a transaction.</summary>
-/// <param name="decider">The leader's term.</param>
+/// <param name="sequencer">The leader's term.</param>
+/// <param name="scheduler">Runs the handler.</param>
 /// <param name="activation">The actor.</param>
 /// <param name="call">The message.</param>
 /// <param name="found">The actor's class and the handler; null if there is none.</param>
-internal sealed class ActorJob(Decider decider, Activation activation, Call call, (ActorKind, MessageHandler)? found)
-    : HandlerJob(decider.Scheduler, call, activation.Key, found)
+internal sealed class ActorJob(
+    CommandSequencer sequencer, HandlerScheduler scheduler, Activation activation, Call call, (ActorKind, MessageHandler)? found)
+    : HandlerJob(scheduler, call, activation.Key, found)
 {
     private const int MaxFollowers = 64;
 
-    public Decider Decider => decider;
+    public CommandSequencer Sequencer => sequencer;
 
     public Activation Activation => activation;
 
     /// <summary>The client's command; null if nobody waits for the decision.</summary>
-    public IUndecidedCommand? Command { get; init; }
+    public IPendingCommand? Command { get; init; }
 
     /// <summary>The reminder with a date that brings the command; null if none does.</summary>
     public DatedReminder? Dated { get; init; }
@@ -65,7 +70,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public bool HasInnerChanges { get; set; }
 
     /// <summary>Distinguishes the job from the others of its term.</summary>
-    public long Number { get; } = decider.NextNumber();
+    public long Number { get; } = sequencer.NextNumber();
 
     /// <summary>The id of a message that can come twice; otherwise empty.</summary>
     public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
@@ -74,14 +79,14 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public string? Identity { get; set; }
 
     /// <summary>The actor's slot. It runs the program's function.</summary>
-    public int Slot => Scheduler.Catalog.SlotOf(Call.Kind, Call.Name);
+    public int Slot => Catalog.SlotOf(Call.Kind, Call.Name);
 
     /// <summary>
     /// The identity that the command has had, or would have had, in the groups that its actor has left; or null.
     /// </summary>
     public string? FormerIdentity =>
         Call.Identity.Length > 0 ? Call.Identity
-        : Command is { HasKey: true, Identity: { } own } && Scheduler.Host.NameOfGroup is { } nameOf
+        : Command is { HasKey: true, Identity: { } own } && Host.NameOfGroup is { } nameOf
             ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
         : null;
 
@@ -122,7 +127,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
         && Calls?.Close() is not { Count: > 0 } && (TimerChanges is null || activation.Unsettled == 0);
 
-    public override bool RecordsShapes => decider.RecordsShapes;
+    public override bool RecordsShapes => sequencer.RecordsShapes;
 
     /// <summary>A message would be tried again and again, each time up to its first use of the state.</summary>
     protected override bool MayDelete =>
@@ -132,7 +137,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
 
     /// <summary>Receivers keep what the first run of an awaiting handler has sent, so every run gets the same ids.</summary>
     public override CommandContext NewCommandContext() =>
-        new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source))
+        new(new LogIndex(Number), sequencer.Term, Time, new GroupId(sequencer.Source))
         {
             Seed = Identity is { } identity ? $"{identity} {Key}" : null,
         };
@@ -144,7 +149,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public string NewIdentity() =>
         !Call.FirstCallId.IsEmpty ? ReceivedMessages.IdOf(Call.FirstCallId).ToString()
         : RepeatableId != Guid.Empty ? RepeatableId.ToString()
-        : FormerIdentity ?? Command?.Identity ?? $"{decider.Source}/{decider.Term.Value}/{Number}";
+        : FormerIdentity ?? Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
 
     /// <summary>Makes followers of the jobs that wait behind this one.</summary>
     public void AddFollowers()
@@ -179,8 +184,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
-        if (decider.IsUpgraded) actor.OnChangedField = Scheduler.Host.OnUnstoredField;
-        var states = Scheduler.Catalog.Shapes.StatesOf(Kind);
+        if (sequencer.IsUpgraded) actor.OnChangedField = Host.OnUnstoredField;
+        var states = Catalog.Shapes.StatesOf(Kind);
         var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
         var change = Changes.Of(this, state, shape, context);
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
@@ -200,14 +205,14 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         (IsFollowed, Kept) = (follower is not null, follower is null ? instance : null);
         follower?.Give(After, instance);
         Scheduler.Turns.Post(OnTurn);
-        if (follower is not null) Scheduler.Host.Runner.Run(follower);
+        if (follower is not null) Host.Runner.Run(follower);
     }
 
     private bool Holds(ReplicatedActor actor, ActorRecord stored)
     {
         try
         {
-            return Scheduler.Catalog.Shapes.StatesOf(Kind).Save(actor).State.Span.SequenceEqual(stored.State.Span);
+            return Catalog.Shapes.StatesOf(Kind).Save(actor).State.Span.SequenceEqual(stored.State.Span);
         }
         catch (ActorDefinitionException)
         {
@@ -232,5 +237,5 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         };
     }
 
-    private void OnTurn() => decider.OnEnded(this);
+    private void OnTurn() => sequencer.OnEnded(this);
 }

@@ -2,8 +2,9 @@ using System.IO.Hashing;
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Deciding;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -18,7 +19,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="leader">The leader.</param>
 /// <param name="wake">Makes an actor ask again for its next job.</param>
 internal sealed class CrashLoopGuard(
-    ActivationScheduler scheduler, ActorStore store, IDecidingLeader leader, Action<Activation> wake)
+    HandlerScheduler scheduler, ActorStore store, IDecidingLeader leader, Action<Activation> wake)
 {
     /// <summary>How long a new leader waits for the process of an unfinished attempt to restart and say how it ended.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);

@@ -1,4 +1,5 @@
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -15,7 +16,7 @@ internal sealed class JobQueue<TJob>(int limit) : Queue<TJob>
     /// <summary>The first job when the queue last stood still.</summary>
     private TJob? _stuck;
     private bool _isWatched;
-    private ActivationScheduler? _listedAt;
+    private HandlerScheduler? _listedAt;
 
     public bool IsFull => Count >= limit;
 

@@ -1,6 +1,7 @@
+using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
 

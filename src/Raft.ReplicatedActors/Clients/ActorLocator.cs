@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
 /// Learns from the first group which slots the actors have. So a client that is not a node needs neither Groups nor the
-/// placement, and can't get them wrong. Neither ever changes. Thread-safe.
+/// affinity keys, and can't get them wrong. Neither ever changes. Thread-safe.
 /// </summary>
 /// <param name="service">The name of the replicated actors.</param>
 /// <param name="ask">Asks the first group.</param>
@@ -33,11 +33,11 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
 
     /// <summary>Returns the slot of an actor.</summary>
     /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
-    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
+    /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>
     public async ValueTask<int> SlotOfAsync(StoredName kind, string name, CancellationToken cancellationToken)
     {
         var layout = await LayoutOfAsync(kind, cancellationToken).ConfigureAwait(false);
-        if (!layout.IsPlaced) return Slot.Of(ActorKey.Of(layout.Kind, name), layout.Groups);
+        if (!layout.HasAffinity) return Slot.Of(ActorKey.Of(layout.Kind, name), layout.Groups);
         if (_placed.TryGetValue((layout.Kind, name), out var slot)) return slot;
         var location = await LocateAsync(kind, name, cancellationToken).ConfigureAwait(false);
         if (location.Refused.Length > 0) throw new ActorRefusedException(location.Refused);

@@ -27,7 +27,7 @@ internal sealed class CallReporter : ReceiveActor
 
     /// <summary>
     /// Returns the question for a system's transport. That of Raft.Actors.Remote drops bare bytes. Over any other, the process
-    /// may have the release db5aba17, which knows only those.
+    /// may have the release 0.2, which knows only those.
     /// </summary>
     public static object QuestionIn(ActorSystem system) =>
         system.Settings.Config.GetString(TransportClass, "").StartsWith("Raft.", StringComparison.Ordinal)

@@ -132,7 +132,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var kind = _kinds.GetOrAdd(Callee<TActor>.Type, (actor, known) => new(() => Open(actor, known)), layout).Value;
-        return layout.IsPlaced
+        return layout.HasAffinity
             ? kind.OfSlot(await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false))
             : kind.OfAll;
     }

@@ -6,11 +6,11 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -40,6 +40,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public IHandlerRunner Runner => runner;
 
+    public InboxMeter Inboxes { get; } = new();
+
     private ILogger Log => field ??= ActorLog.Of(Services);
 
     public Task PauseAsync(TimeSpan time, CancellationToken cancellationToken) => Pause.ForAsync(time, cancellationToken);
@@ -58,12 +60,12 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public IActorCalls CallsOfHandlers(ActorClient client) => client;
 
-    public void Publish(CallMeter calls, ActorWatches watches, InboxMeter inboxes)
+    public void Publish(CallMeter calls, ActorWatches watches)
     {
         var (own, count) = (replicas.Permanent, actors.Count);
         system.RegisterOnTermination(calls.Dispose);
-        inboxes.Start(own.Settings.NodeId.Value);
-        system.RegisterOnTermination(inboxes.Dispose);
+        Inboxes.Start(own.Settings.NodeId.Value);
+        system.RegisterOnTermination(Inboxes.Dispose);
         system.ActorOf(Props.Create(() => new CallReporter(calls, count)), CallReporter.NameOf(actors.Name));
         own.Inspection.Limits.GaugesOf(calls.Meter, own.Self).Add(watches, () => [watches.Limit]);
     }

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Storage;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Hosting;
 

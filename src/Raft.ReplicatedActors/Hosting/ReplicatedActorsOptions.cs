@@ -2,7 +2,8 @@ using System.Reflection;
 using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
@@ -172,13 +173,13 @@ public sealed class ReplicatedActorsOptions
     /// Returns the key of an actor's name, such as its tenant. It must depend on nothing else. If it throws, or returns null or
     /// an empty string, calls to that name are refused.
     /// </param>
-    /// <exception cref="ActorDefinitionException">The class was not added, or has a placement.</exception>
+    /// <exception cref="ActorDefinitionException">The class was not added, or has an affinity key.</exception>
     public ReplicatedActorsOptions PlaceBy<TActor>(Func<string, string> key)
         where TActor : ReplicatedActor
     {
         ArgumentNullException.ThrowIfNull(key);
         var (kind, name) = (AddedBefore(nameof(PlaceBy), typeof(TActor)), typeof(TActor).Name);
-        kind.Placement = kind.Placement is null ? key : throw new ActorDefinitionException($"{name} is placed twice.");
+        kind.AffinityKey = kind.AffinityKey is null ? key : throw new ActorDefinitionException($"{name} is placed twice.");
         return this;
     }
 
@@ -324,9 +325,10 @@ public sealed class ReplicatedActorsOptions
         : MaxHandlerThreads < 1 ? throw new ActorDefinitionException($"MaxHandlerThreads is {MaxHandlerThreads}; use 1 or more.")
         : HandlerTimeout.TotalMilliseconds is < 1 or > 600_000
             ? throw new ActorDefinitionException($"HandlerTimeout is {HandlerTimeout}; use 1 millisecond to 10 minutes.")
-        : _kinds.Find(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
+        : _kinds.Find(kind => kind.AffinityKey is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
             ? throw new ActorDefinitionException(
-                $"{unplaced.Actor.Name} has a [Transaction], so it needs a placement: call PlaceBy<{unplaced.Actor.Name}>(…).")
+                $"{unplaced.Actor.Name} has a [Transaction], so it needs an affinity key: "
+                + $"call PlaceBy<{unplaced.Actor.Name}>(…).")
         : MaxStateBytes is < 1 or > Changes.MaxBytes
             ? throw new ActorDefinitionException($"MaxStateBytes is {MaxStateBytes}; use 1 to {Changes.MaxBytes}.")
         : new ActorCatalog(_kinds, Codec, Groups, Version)

@@ -11,8 +11,8 @@ public sealed record ActorsOverview(
     IReadOnlyList<KindOverview> Kinds, IReadOnlyList<BusyActor> Busiest, IReadOnlyList<string> Processes)
 {
     /// <summary>
-    /// The groups in which this process's node still runs every handler, because their upgrade from db5aba17 is not over. If the
-    /// node leads a group, the value has the members that hold it up.
+    /// The groups in which this process's node still runs every handler, because their upgrade from release 0.2 is not over. If
+    /// the node leads a group, the value has the members that hold it up.
     /// </summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Unswitched { get; init; } =
         ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;

@@ -5,7 +5,6 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
-using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
 
 namespace Raft.ReplicatedActors.Inspection;
 

@@ -17,7 +17,7 @@ internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, C
 
     /// <summary>Returns the effect of an action; null if it has none.</summary>
     /// <exception cref="ActorDefinitionException">The receiver does not handle the message.</exception>
-    /// <exception cref="ActorRefusedException">The receiver's name has no placement key.</exception>
+    /// <exception cref="ActorRefusedException">The receiver's name has no affinity key.</exception>
     public ActorEffect? Of(ActorAction action) => action switch
     {
         TellActor tell => new ActorEffect { Call = CallOf(catalog.KindOf(tell.Actor), tell) },
@@ -42,7 +42,7 @@ internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, C
     private Call CallOf(ActorKind kind, TellActor tell)
     {
         // A message without a group could never be delivered.
-        _ = kind.PlacementOf(tell.Name);
+        _ = kind.AffinityKeyOf(tell.Name);
         var sent = kind.CallOf(codec, tell.Name, tell.Message, isQualified: !IsReplayed);
         sent.Version = version;
         if (tell.IfRefused is { } back) sent.IfRefused = Own(back);

@@ -34,7 +34,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     public IRaftCodec Codec => _codec;
 
-    /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of db5aba17 do.</summary>
+    /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of release 0.2 do.</summary>
     public IRaftCodec LegacyCodec => _codec.Plain;
 
     public GroupCount Count { get; init; } = new(groups);
@@ -127,13 +127,13 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
             : Outcomes.Unknown(call, groupVersion);
 
     /// <summary>The number of the first group that has an actor.</summary>
-    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
+    /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>
     public int GroupOf(string kind, string name) => Slot.FirstOwnerOf(SlotOf(kind, name));
 
-    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
-    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.PlacementOf(name) ?? ActorKey.Of(kind, name), Groups);
+    /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>
+    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.AffinityKeyOf(name) ?? ActorKey.Of(kind, name), Groups);
 
-    /// <summary>Returns the slot of an actor; null if the name has no placement key.</summary>
+    /// <summary>Returns the slot of an actor; null if the name has no affinity key.</summary>
     public int? FindSlotOf(string kind, string name)
     {
         try

@@ -56,12 +56,12 @@ internal sealed class ActorKind
     /// <summary>Whether it has the handler that begins and ends subscriptions.</summary>
     public bool TakesSubscribers => _byType.ContainsKey(typeof(ChangeSubscription));
 
-    /// <summary>Returns the placement key of a name; null if each actor has a place of its own.</summary>
-    public Func<string, string>? Placement { get; set; }
+    /// <summary>Returns the affinity key of a name; null if each actor has a place of its own.</summary>
+    public Func<string, string>? AffinityKey { get; set; }
 
     public RetryPolicy Retry { get; set; } = new();
 
-    /// <summary>Why this process must not use the kind: it has seen an actor that its placement would not find.</summary>
+    /// <summary>Why this process must not use the kind: it has seen an actor that its affinity key would not find.</summary>
     public string? Misplaced
     {
         get => _misplaced;
@@ -137,15 +137,15 @@ internal sealed class ActorKind
     public Exception? ExceptionOf(ActorFailedException failure, Type message) =>
         _byType.TryGetValue(message, out var handler) ? HandlerExceptions.Rebuild(failure, handler) : null;
 
-    /// <summary>Returns the placement key of an actor; null if the kind has no placement.</summary>
+    /// <summary>Returns the affinity key of an actor; null if the kind has none.</summary>
     /// <exception cref="ActorRefusedException">The program's function has failed for this name.</exception>
-    public string? PlacementOf(string name)
+    public string? AffinityKeyOf(string name)
     {
-        if (Placement is null) return null;
+        if (AffinityKey is null) return null;
         string? key;
         try
         {
-            key = Placement(name);
+            key = AffinityKey(name);
         }
         catch (Exception e) when (e is not (ActorRefusedException or OutOfMemoryException))
         {

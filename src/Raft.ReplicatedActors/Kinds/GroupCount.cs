@@ -10,7 +10,7 @@ internal sealed class GroupCount
     /// <summary>What a new service gets without the option.</summary>
     public const int Default = 1;
 
-    /// <summary>What it got from the releases up to a8431fab.</summary>
+    /// <summary>What it got from the releases up to 0.3.</summary>
     public const int FormerDefault = 4;
 
     private readonly bool[] _agrees;

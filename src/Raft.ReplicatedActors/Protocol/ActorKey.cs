@@ -18,6 +18,6 @@ internal static class ActorKey
     /// <summary>The first group that has the actor, from 0.</summary>
     public static int GroupOf(string kind, string name, int groups) => GroupOf(Of(kind, name), groups);
 
-    /// <summary>The first group of an actor's key, or of a placement key.</summary>
+    /// <summary>The first group of an actor's key, or of an affinity key.</summary>
     public static int GroupOf(string key, int groups) => Slot.FirstOwnerOf(Slot.Of(key, groups));
 }

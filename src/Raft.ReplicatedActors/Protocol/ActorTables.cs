@@ -6,7 +6,9 @@ internal static class ActorTables
     public const int Actors = 1;
     public const int Events = 2;
 
-    /// <summary>A row for each inbox, as c844d11e wrote them. A start moves their messages to <see cref="Messages"/>.</summary>
+    /// <summary>
+    /// A row for each inbox, as release 0.4 wrote them. A start moves their messages to <see cref="Messages"/>.
+    /// </summary>
     public const int WholeInboxes = 3;
     public const int Messages = 4;
     public const int Due = 64;

@@ -13,7 +13,7 @@ internal static class Redirects
         "The actors are now spread over further groups, which this client can't reach: upgrade it, or turn placement on.";
 
     /// <summary>
-    /// a8431fab lacks the field, and has the redirect in the reason instead, as Base64 after this text. A node can't tell the
+    /// release 0.3 lacks the field, and has the redirect in the reason instead, as Base64 after this text. A node can't tell the
     /// release of a client, so it sends both.
     /// </summary>
     private const string LegacyPrefix = $"{Sentence} Route: ";

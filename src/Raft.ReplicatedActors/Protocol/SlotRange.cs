@@ -15,7 +15,7 @@ internal static class Slot
     public const int MaxCount = 256 * PerFirstGroup;
 
     /// <summary>
-    /// Returns the slot of an actor's key, or of a placement key. Its first owner is the hash modulo the groups.
+    /// Returns the slot of an actor's key, or of an affinity key. Its first owner is the hash modulo the groups.
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="groups">The number of first groups.</param>

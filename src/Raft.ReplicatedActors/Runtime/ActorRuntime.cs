@@ -6,13 +6,15 @@ using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Runtime;
 
@@ -25,7 +27,7 @@ internal sealed class ActorRuntime : ISetHost
     private readonly NamedActors _actors;
     private readonly IActorEnvironment _process;
     private readonly IActorGroups _groups;
-    private readonly InboxMeter _inboxes = new();
+    private readonly InboxMeter _inboxes;
     private readonly ConcurrentDictionary<int, CallHold> _holds = new();
     private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
     private readonly Lazy<(ActorClient Client, ActorInspector Inspector)> _access;
@@ -34,7 +36,7 @@ internal sealed class ActorRuntime : ISetHost
     /// <param name="process">The process.</param>
     /// <param name="groups">Their groups.</param>
     public ActorRuntime(NamedActors actors, IActorEnvironment process, IActorGroups groups) =>
-        (_actors, _process, _groups, _access) = (actors, process, groups, new(Open));
+        (_actors, _process, _groups, _inboxes, _access) = (actors, process, groups, process.Inboxes, new(Open));
 
     /// <summary>The client of the process. The application may ask for it before the start.</summary>
     public ActorClient Client => _access.Value.Client;
@@ -152,7 +154,7 @@ internal sealed class ActorRuntime : ISetHost
     private (ActorClient, ActorInspector) Open()
     {
         var access = new ActorAccess(_actors, _process, _groups.Set.Settings, _groups.Set.NameOf, ClientOf, _groups.Routes);
-        _process.Publish(access.Meter, access.Client.Watches, _inboxes);
+        _process.Publish(access.Meter, access.Client.Watches);
 
         // Without the inquiry, the first command would begin a service of four groups again with one.
         _actors.Count.Learn = new GroupCountInquiry(_actors.Catalog, ClientOf(0), _groups.BeganWithSeveralAsync).LearnAsync;

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Protocol;
-using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Runtime;

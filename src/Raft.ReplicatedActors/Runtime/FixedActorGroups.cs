@@ -1,7 +1,7 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Delivery;
 using Raft.Actors.Placement;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;

@@ -21,7 +21,7 @@ internal sealed class GroupCountGuard(NamedActors actors, IActorEnvironment proc
     /// <summary>Any actor of any group may be misplaced, so only a problem ends the wait early.</summary>
     private bool IsDecided => actors.Count.Mismatch.IsCompleted || Misplaced is not null;
 
-    /// <inheritdoc cref="Activations.ActorHost.CountUnchecked"/>
+    /// <inheritdoc cref="Activations.Handlers.ActorHost.CountUnchecked"/>
     public void CountUnchecked(int change) => Interlocked.Add(ref _unchecked, change);
 
     /// <summary>Waits until this process's replicas of so many groups have replayed their journals.</summary>

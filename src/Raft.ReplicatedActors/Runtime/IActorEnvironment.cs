@@ -1,8 +1,8 @@
 using Raft.Actors.Configuration;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Runtime;
@@ -15,6 +15,9 @@ internal interface IActorEnvironment : ICallerEnvironment
 
     /// <summary>Runs the handlers of all groups.</summary>
     IHandlerRunner Runner { get; }
+
+    /// <summary>Measures the failed messages in the process's replicas.</summary>
+    InboxMeter Inboxes { get; }
 
     /// <summary>Waits for a task that would continue in the thread pool, which a simulation must stay out of.</summary>
     Task WaitAsync(Task task);
@@ -33,7 +36,7 @@ internal interface IActorEnvironment : ICallerEnvironment
     IActorCalls CallsOfHandlers(ActorClient client);
 
     /// <summary>Shows the process's calls to metrics and to the other processes, until it ends.</summary>
-    void Publish(CallMeter calls, ActorWatches watches, InboxMeter inboxes);
+    void Publish(CallMeter calls, ActorWatches watches);
 
     /// <summary>Returns what the processes that answer in time have published.</summary>
     Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken);

@@ -125,7 +125,7 @@ internal sealed class Comparison
                     value => value.ToString().StartsWith($"{name}/", StringComparison.Ordinal))));
                 break;
 
-            // Up to c844d11e, only an empty dictionary could have such keys.
+            // Up to release 0.4, only an empty dictionary could have such keys.
             case ({ Keys: not null }, { Keys: null, Items: not null }) when stored.Keys?.Type is { Members: not null }: break;
             case ({ Members: not null }, { Members: not null }): CompareObjects(place); break;
             case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:

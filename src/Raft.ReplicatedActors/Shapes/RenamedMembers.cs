@@ -1,7 +1,7 @@
 namespace Raft.ReplicatedActors.Shapes;
 
 /// <summary>
-/// Says which removed members the builds up to c844d11e took for renamed. Such a build has served every other removal, so an
+/// Says which removed members the builds up to release 0.4 took for renamed. Such a build has served every other removal, so an
 /// upgrade must not begin to hold it.
 /// </summary>
 internal static class RenamedMembers

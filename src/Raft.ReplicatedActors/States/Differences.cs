@@ -44,7 +44,7 @@ internal sealed class Differences(bool keepsIdentity, bool hasOptionalFields = f
             || PlainTypes.IsJson(value.GetType())))
             return copy is null ? OfNull(value, path)
                 : ScalarDifferences.AreSame(value, copy)
-                    ? value is JsonNode or byte[]? OfIdentity(declared?.Of(copy), value, copy, path, isInSet, out _) : null
+                    ? value is byte[] or JsonNode ? OfIdentity(declared?.Of(copy), value, copy, path, isInSet, out _) : null
                 : ScalarDifferences.OfText(value, path) ?? Changed($"{path} would have another value once stored. {Restore}");
         if (copy is null) return OfNull(value, path);
 

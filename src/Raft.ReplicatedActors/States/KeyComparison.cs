@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.States;
 /// <summary>How a set or a dictionary compares its keys.</summary>
 /// <remarks>
 /// If that is not what the declared type implies, it is stored as a mark: a number of tabs after the opening bracket. White space
-/// is the only addition that every reader of JSON ignores, including nodes of db5aba17, which get messages from newer ones.
+/// is the only addition that every reader of JSON ignores, including nodes of release 0.2, which get messages from newer ones.
 /// </remarks>
 /// <param name="IsSorted">Whether it sorts them; otherwise it hashes them.</param>
 /// <param name="Comparer">The comparer; null for the default one.</param>

@@ -37,7 +37,7 @@ internal static class OrdinaryTypes
 
     /// <summary>
     /// A collection that is stored without a comparer gets that of the property's initializer. This restores a program's own
-    /// comparers, and those that db5aba17 did not store.
+    /// comparers, and those that release 0.2 did not store.
     /// </summary>
     /// <param name="owner">The contract of the type that has the property.</param>
     /// <param name="property">The property.</param>

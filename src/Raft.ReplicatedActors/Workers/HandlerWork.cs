@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.ReplicatedActors.Workers;
 

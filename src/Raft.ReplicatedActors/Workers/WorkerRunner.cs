@@ -1,5 +1,5 @@
 using Raft.Actors.Stacks;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.ReplicatedActors.Workers;
 
@@ -24,7 +24,7 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
     /// <summary>Takes the stacks of the threads that are within a class.</summary>
     public Func<Type, Task<IReadOnlyList<string>>> Stacks { get; set; } = ThreadStacks.WithinAsync;
 
-    /// <summary>Commands were admitted by <see cref="RefusalFor"/> already.</summary>
+    /// <summary>Commands were accepted by <see cref="RefusalFor"/> already.</summary>
     public void Run(HandlerJob job)
     {
         if (job.IsQuery && RefusalFor(job.Key) is { } why) job.Fail(why);

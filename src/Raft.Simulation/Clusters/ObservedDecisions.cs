@@ -30,9 +30,9 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
     public void EndTerm() => _machine.EndTerm();
 
-    public void Decide(IUndecidedCommand command)
+    public void Decide(IPendingCommand command)
     {
-        var proposal = ((UndecidedCommand)command).Admitted.Proposal;
+        var proposal = ((PendingCommand)command).Accepted.Proposal;
         _node?.Group.Observer.OnDeciding(_node.View, _leader!.Term, proposal);
         _machine.Decide(new Undecided(_leader!, command, proposal.Origin));
     }
@@ -71,7 +71,7 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
             node?.Group.Observer.OnDecided(node.View, Term, origin, entry);
     }
 
-    private sealed class Undecided(Leader leader, IUndecidedCommand command, CommandOrigin? origin) : IUndecidedCommand
+    private sealed class Undecided(Leader leader, IPendingCommand command, CommandOrigin? origin) : IPendingCommand
     {
         public ReadOnlyMemory<byte> Command => command.Command;
 

@@ -11,8 +11,8 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// Delivers the effects of the workload's state machine: each node has the real actor for that, and the commands that effects
-/// cause go through its process or one client of the receiving group. Some deliveries fail, before or after the command is done, and
-/// some never end.
+/// cause go through its process or one client of the receiving group. Some deliveries fail, before or after the command is done,
+/// and some never end.
 /// </summary>
 internal sealed class SimulatedEffects : ClientMachine
 {

@@ -5,13 +5,14 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Handlers;
 
@@ -48,9 +49,6 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
     /// <summary>The settings of the process's replica of the first group.</summary>
     public RaftSettings Settings => Process.Host.Nodes[0].Settings;
 
-    /// <summary>The first exception that has ended work of the process; null if none has.</summary>
-    public Exception? Failure { get; private set; }
-
     public IServiceProvider Services { get; }
 
     public TimeSpan Now => _world.Loop.Now;
@@ -61,6 +59,8 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
     public CancellationToken Stopping => CancellationToken.None;
 
     public IHandlerRunner Runner => _runner;
+
+    public InboxMeter Inboxes { get; } = new();
 
     /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
     public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
@@ -99,7 +99,7 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
     /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
     public IActorCalls CallsOfHandlers(ActorClient client) => this;
 
-    public void Publish(CallMeter calls, ActorWatches watches, InboxMeter inboxes) => _meter = calls;
+    public void Publish(CallMeter calls, ActorWatches watches) => _meter = calls;
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
         _workload.AskProcessesAsync(this);
@@ -136,11 +136,12 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
         {
             await work().ConfigureAwait(false);
         }
-#pragma warning disable CA1031 // The end of the run reports it.
+#pragma warning disable CA1031 // It ends the run.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            Failure ??= e;
+            _world.Groups[0].Observer.Found(new Violation(
+                "no uncaught exception", "docs/design/groups.md", "faults end no work of a process", $"{Settings.NodeId}: {e}"));
         }
     }
 }

@@ -5,8 +5,8 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Checks;
@@ -23,7 +23,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     private static readonly int[] MaxActive = [1000, 0, 1, 3];
 
     private readonly OrderedDictionary<NodeMachine, ActorStateMachine> _machines = [];
-    private readonly OrderedDictionary<HostProcess, ActorProcess> _processes = [];
+    private readonly Dictionary<HostProcess, ActorProcess> _processes = [];
     private ActorWorkload _first = null!;
     private HandlerWaits _waits = null!;
     private ReplicaComparison _replicas = null!;
@@ -100,8 +100,6 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (Group.Number > 0) return history.Count;
-        if (_processes.Values.Select(process => process.Failure).OfType<Exception>().FirstOrDefault() is { } failure)
-            throw new InvalidOperationException(failure.ToString(), failure);
         return (_waits.Problem ?? program.AtTheEnd(new ActorStates(Catalog, FinalMachines))) is { } problem
             ? throw new ViolationException(new Violation(
                 Criterion,
@@ -223,7 +221,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         { Survived: not null } => "forget harmless attempts",
         { Start: not null } => "start",
         { Compare: not null } => "compare the replicas",
-        { HasFence: true } => "shut out interrupted commands",
+        { HasCutoff: true } => "shut out interrupted commands",
         _ => "raise the version",
     };
 }

@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.Simulation.Handlers;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 

@@ -22,7 +22,8 @@ internal sealed class SimulatedFixedSet(ActorProcess own, SimulatedWorld world) 
 
     public Task<NodeStatus> GetStatusAsync(int number, TimeSpan timeout)
     {
-        var (replica, tasks, answer) = (own.Process.Host.Nodes[number], own.Process.Tasks, new TaskCompletionSource<NodeStatus>());
+        var (replica, tasks) = (own.Process.Host.Nodes[number], own.Process.Tasks);
+        var answer = new TaskCompletionSource<NodeStatus>();
         void Answer(object? reply) => _ = reply is NodeStatus status
             ? answer.TrySetResult(status)
             : answer.TrySetException(new NoAnswerException($"{replica} has no status."));

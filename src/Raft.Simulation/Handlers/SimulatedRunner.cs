@@ -1,4 +1,4 @@
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 

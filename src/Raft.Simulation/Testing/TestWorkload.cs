@@ -1,7 +1,6 @@
 using Google.Protobuf;
-using Raft.Actors.Effects;
-using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
 using Raft.Simulation.Workloads;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.Simulation.Workloads;

@@ -5,7 +5,7 @@ using Raft.Faults.Leases;
 using Raft.Faults.Network;
 using Raft.Faults.Report;
 using Raft.Faults.Rounds;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 if (args is [LeasedService.Command, var settings]) return await LeasedService.RunAsync(settings);
 

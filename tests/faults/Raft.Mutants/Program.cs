@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 using Raft.Mutants;
 using Raft.Mutants.Catalogues;
 using Raft.Mutants.Judging;

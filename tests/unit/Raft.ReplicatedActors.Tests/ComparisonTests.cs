@@ -5,9 +5,9 @@ using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;

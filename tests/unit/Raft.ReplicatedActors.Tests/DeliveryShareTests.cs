@@ -1,4 +1,3 @@
-using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Xunit;

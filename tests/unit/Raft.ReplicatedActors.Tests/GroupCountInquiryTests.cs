@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 

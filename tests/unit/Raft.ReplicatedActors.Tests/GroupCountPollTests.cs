@@ -1,7 +1,7 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;

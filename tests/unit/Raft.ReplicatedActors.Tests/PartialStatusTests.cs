@@ -3,9 +3,9 @@ using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 

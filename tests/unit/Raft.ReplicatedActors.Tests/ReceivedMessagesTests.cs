@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Raft.Actors.Effects;
 using Raft.Actors.GroupStates;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;

@@ -143,20 +143,20 @@ internal sealed class StateMachineLink(
         telemetry.Gauges.Alarms = integrity;
         Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
-        var decider = Capabilities.Waiting is null
+        var adapter = Capabilities.Waiting is null
             ? null
-            : new CommandDecider(Capabilities, context.Parent, settings, () => Quota.MaxBytes);
+            : new StateMachineAdapter(Capabilities, context.Parent, settings, () => Quota.MaxBytes);
         telemetry.Limits.Add(this, () =>
         [
             new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : Quota.MaxBytes),
             new(LimitNames.PendingReads, Unanswered, settings.MaxPendingReads),
             .. Leases?.ReadLimits() ?? [],
-            .. decider?.ReadLimits() ?? [],
+            .. adapter?.ReadLimits() ?? [],
             .. Capabilities.ReadLimits?.Invoke(settings) ?? [],
         ]);
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
-            decider, stores);
+            adapter, stores);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }
@@ -188,7 +188,7 @@ internal sealed class StateMachineLink(
     }
 
     /// <summary>Sends a message about deciding. It need not wait for the entries that were committed before.</summary>
-    public void TellDecider(object message) => _actor.Tell(message);
+    public void TellAdapter(object message) => _actor.Tell(message);
 
     /// <summary>Whether the limit allows one more query.</summary>
     public bool HasRoom(int waiting = 0) => Unanswered + waiting < settings.MaxPendingReads;

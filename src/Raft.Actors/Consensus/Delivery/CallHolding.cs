@@ -21,7 +21,7 @@ internal sealed class CallHolding(IHeldCalls calls, RaftSettings settings)
             };
         var left = (2 * settings.ElectionTimeoutMax) + settings.Client.RequestTimeout - ledFor;
         if (left <= TimeSpan.Zero)
-            return calls.Fence(settings.Client.RequestTimeout)
+            return calls.CutOff(settings.Client.RequestTimeout)
                 ? answer
                 : answer with { Obstacle = "its leader has yet to shut out the commands that the former one began" };
         return answer with

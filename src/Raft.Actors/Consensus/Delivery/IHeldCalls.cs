@@ -24,7 +24,7 @@ internal interface IHeldCalls
     /// only a part of its work, so it must not succeed later.
     /// </summary>
     /// <returns>Whether that is applied; until then the caller asks again.</returns>
-    bool Fence(TimeSpan age);
+    bool CutOff(TimeSpan age);
 
     /// <summary>The last hold has ended, if there was one.</summary>
     void Open();

@@ -34,18 +34,18 @@ internal sealed class LeaderEffects(
 
     public void OnApplied(EntriesApplied applied)
     {
-        if (applied.HasTimers && !node.Timers.IsTimerActive(CheckpointDue.Instance)) AwaitCheckpoint();
+        if (applied.HasTimers && !node.Timers.IsTimerActive(TimeRecordDue.Instance)) AwaitTimeRecord();
     }
 
-    public void OnCheckpointDue()
+    public void OnTimeRecordDue()
     {
         if (!machine.HasTimers) return;
-        if (UnrecordedTime >= node.Settings.TimerCheckpointInterval && !transfer.IsUnderWay) Checkpoint();
-        AwaitCheckpoint();
+        if (UnrecordedTime >= node.Settings.TimerCheckpointInterval && !transfer.IsUnderWay) RecordTime();
+        AwaitTimeRecord();
     }
 
     /// <summary>Appends the log time if timers wait. That is no use of the group, which can hibernate again at once.</summary>
-    public void Checkpoint()
+    public void RecordTime()
     {
         if (!machine.HasTimers || UnrecordedTime < node.Settings.HeartbeatInterval) return;
         if (node.Settings.WhyReadOnly() is not null) return;
@@ -53,18 +53,18 @@ internal sealed class LeaderEffects(
         log.Append(EntryKind.NoOp);
     }
 
-    public void OnSteppedDown() => node.Timers.Cancel(CheckpointDue.Instance);
+    public void OnSteppedDown() => node.Timers.Cancel(TimeRecordDue.Instance);
 
-    private void AwaitCheckpoint()
+    private void AwaitTimeRecord()
     {
         var left = node.Settings.TimerCheckpointInterval - UnrecordedTime;
         var wait = left > node.Settings.HeartbeatInterval ? left : node.Settings.HeartbeatInterval;
-        node.Schedule(CheckpointDue.Instance, wait);
+        node.Schedule(TimeRecordDue.Instance, wait);
     }
 }
 
 /// <summary>The log time may have to be written to the log.</summary>
-internal sealed record CheckpointDue
+internal sealed record TimeRecordDue
 {
-    public static readonly CheckpointDue Instance = new();
+    public static readonly TimeRecordDue Instance = new();
 }

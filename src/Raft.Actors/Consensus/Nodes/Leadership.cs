@@ -42,11 +42,11 @@ internal sealed class Leadership
         Readmission = new LeaderReadmission(node, state, leader, Replicator, transfer, handlers.Readmission);
         Hibernation = new LeaderHibernation(node, state, leader, Replicator, handlers.Hibernation, transfer, Snapshots);
         Effects = new LeaderEffects(node, state, leader, Replicator, machine, transfer, Hibernation);
-        Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.Checkpoint);
+        Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.RecordTime);
         Lease = new LeaderLease(node, state, leader, Transfer);
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
         Gate = new VersionGate(node, state, leader, Replicator, machine, transfer);
-        Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer, Gate) : null;
+        Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, Gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
         Gate.Share();
         _leaderTasks =
@@ -67,7 +67,7 @@ internal sealed class Leadership
     public ProposalQueue Proposals { get; }
 
     /// <summary>Null unless the state machine decides.</summary>
-    public LeaderDecisions? Decisions { get; }
+    public CommandRelay? Decisions { get; }
 
     public VersionGate Gate { get; }
 
@@ -101,7 +101,7 @@ internal sealed class Leadership
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
-            case CheckpointDue: Effects.OnCheckpointDue(); return true;
+            case TimeRecordDue: Effects.OnTimeRecordDue(); return true;
             case TakeEffects take: Effects.OnTakeEffects(take); return true;
             case GetStatus: _node.Sender.Tell(_handlers.Inspector.LeaderStatus(State)); return true;
             case TransferLeadership request: Transfer.OnTransferLeadership(request); return true;

@@ -26,7 +26,7 @@ internal sealed class LeaderTaskEntries
     {
         (_node, _leader, _queue, _machine, _wake) = (node, leader, queue, machine, wake);
         var now = node.Now;
-        machine.TellDecider(new BeginLeaderTasks(leader.Term, leader.Clock.At(now), now));
+        machine.TellAdapter(new BeginLeaderTasks(leader.Term, leader.Clock.At(now), now));
     }
 
     /// <summary>A command of an earlier term ignores what other leaders have promised since (etcd-io/etcd#15247).</summary>
@@ -48,6 +48,6 @@ internal sealed class LeaderTaskEntries
 
     public void OnSteppedDown(Leaving leaving)
     {
-        if (leaving == Leaving.Role) _machine.TellDecider(EndLeaderTasks.Instance);
+        if (leaving == Leaving.Role) _machine.TellAdapter(EndLeaderTasks.Instance);
     }
 }

@@ -84,7 +84,7 @@ internal sealed class VersionGate(
     }
 
     /// <summary>Returns a command without a <see cref="Refusal"/> as it enters the log.</summary>
-    public Proposal Admit(Proposal proposal)
+    public Proposal Accept(Proposal proposal)
     {
         if (WishOf(proposal) is not { } wish) return proposal;
         if (_announced < wish.Version)

@@ -21,7 +21,7 @@ internal sealed class FollowerReader(
         switch (message)
         {
             case ClientQuery { Consistency: ReadConsistency.Follower } query when state.Leader is not null && !machine.IsLost:
-                intake.Admit(query, _reads.TryAdd);
+                intake.Accept(query, _reads.TryAdd);
                 BeginReadIndex();
                 return true;
             case ReadIndexGranted granted when granted.Term == state.Term: OnReadIndex(granted); return true;

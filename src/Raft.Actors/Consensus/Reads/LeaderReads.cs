@@ -32,7 +32,7 @@ internal sealed class LeaderReads(
     /// </summary>
     public void OnClientQuery(ClientQuery query)
     {
-        intake.Admit(query, _reads.TryAdd);
+        intake.Accept(query, _reads.TryAdd);
         BeginReadRound();
     }
 

@@ -17,18 +17,18 @@ internal sealed class QueryIntake(NodeContext node, StateMachineLink machine)
 
     public void AnswerNow(ClientQuery query)
     {
-        var admitted = new List<Query>();
-        Admit(query, (_, query) =>
+        var accepted = new List<Query>();
+        Accept(query, (_, query) =>
         {
-            if (!machine.HasRoom(admitted.Count)) return false;
-            admitted.Add(query);
+            if (!machine.HasRoom(accepted.Count)) return false;
+            accepted.Add(query);
             return true;
         });
-        if (admitted.Count > 0) machine.Answer(node.Sender, admitted);
+        if (accepted.Count > 0) machine.Answer(node.Sender, accepted);
     }
 
-    /// <summary>Admits queries up to the limit and refuses the others.</summary>
-    public void Admit(ClientQuery request, Func<IActorRef, Query, bool> tryAdd)
+    /// <summary>Accepts queries up to the limit and refuses the others.</summary>
+    public void Accept(ClientQuery request, Func<IActorRef, Query, bool> tryAdd)
     {
         List<ClientReply>? refusals = null;
         foreach (var query in request.Queries)

@@ -8,10 +8,10 @@ namespace Raft.Actors.Transfers;
 /// <summary>
 /// Leadership transfer (dissertation §3.10): the leader stops appending commands, brings the target up to date, and makes it
 /// campaign at once with <see cref="TimeoutNow"/>. If the target is not elected within an election timeout, the leader continues.
-/// <c>checkpoint</c> appends the log time, which the successor would not know otherwise.
+/// <c>recordTime</c> appends the log time, which the successor would not know otherwise.
 /// </summary>
 internal sealed class LeaderTransfer(
-    NodeContext node, IRaftState state, LeaderState leader, DurableSender send, LeadershipTransfer transfer, Action checkpoint)
+    NodeContext node, IRaftState state, LeaderState leader, DurableSender send, LeadershipTransfer transfer, Action recordTime)
 {
     public bool IsUnderWay => transfer.IsUnderWay;
 
@@ -39,7 +39,7 @@ internal sealed class LeaderTransfer(
         }
 
         // The process ends when it has the answer.
-        checkpoint();
+        recordTime();
         send.WhenDurable(node.Sender, new TransferRefused(TransferRefusal.Conflict, $"{node.Id} is the only member."));
     }
 
@@ -73,7 +73,7 @@ internal sealed class LeaderTransfer(
 
     private void BeginTransfer(NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
-        checkpoint();
+        recordTime();
         transfer.Begin(target, requesters);
         node.Schedule(TransferDeadline.Instance, node.Settings.ElectionTimeoutMax);
         PursueTransfer();

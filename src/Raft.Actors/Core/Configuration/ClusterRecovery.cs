@@ -78,7 +78,7 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
             ? this with { Cluster = Cluster.Inheriting([name]) }
             : this;
 
-    /// <summary>Returns the id of one execution. Programs of db5aba17 set no date, and rely on their own id.</summary>
+    /// <summary>Returns the id of one execution. Programs of release 0.2 set no date, and rely on their own id.</summary>
     internal ClusterId IdOf(long number) => DecidedAt is null ? Cluster : RecoveryIds.Of(Cluster, number);
 
     /// <summary>Returns why a service must not keep this recovery in its options, as a sentence; null if it may.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Raft.Actors.Protocol;
 
 /// <summary>Requests a process's tree of actors; answered by <see cref="ActorTree"/>.</summary>
 /// <param name="Under">Path of the topmost actor, such as <c>/user/raft-default</c>; <c>/</c> for all actors.</param>
 /// <param name="Depth">Maximum number of levels below that actor.</param>
 /// <param name="Limit">Maximum number of actors in the answer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetActors(string Under, int Depth, int Limit);
 
 /// <summary>A process's actors. It is not an atomic snapshot, since the actors continue meanwhile.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Raft.Actors.Protocol;
@@ -6,6 +7,7 @@ namespace Raft.Actors.Protocol;
 /// Identifies a command when it is sent again (dissertation §6.3). Of two commands with the same origin the first is applied, and
 /// both get its answer.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record CommandOrigin
 {
     private protected CommandOrigin()

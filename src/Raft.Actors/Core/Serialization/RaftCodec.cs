@@ -72,7 +72,8 @@ internal static partial class RaftCodec
         Format.Of<GetLog, GetLogMessage>("GL", ToProto, GetLogMessage.Parser, FromProto),
         Format.Of<LogPage, LogPageMessage>("LP", ToProto, LogPageMessage.Parser, FromProto),
 
-        // The transport accepts manifests by prefix, so a common.conf of db5aba17, which lets gateways send GL, passes this one.
+        // The transport accepts manifests by prefix, so a common.conf of release 0.2, which lets gateways send GL, passes this
+        // one.
         Format.Of<GetChanges, GetChangesMessage>("GLC", ToProto, GetChangesMessage.Parser, FromProto),
         Format.Of<ChangesPage, ChangesPageMessage>("LC", ToProto, ChangesPageMessage.Parser, FromProto),
         Format.Of<GetActors, GetActorsMessage>("IA", ToProto, GetActorsMessage.Parser, FromProto),

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 
 namespace Raft.Actors.Monitoring;
 
 /// <summary>Combines the answers of several nodes into one view of the cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterView
 {
     /// <summary>

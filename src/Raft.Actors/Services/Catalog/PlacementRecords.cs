@@ -45,7 +45,7 @@ internal sealed record PlacementTable(
     string Cluster, long Version, IReadOnlyList<ProcessEntry> Processes, IReadOnlyList<StoredNote> Notes)
 {
     /// <summary>
-    /// The note that is not empty while all members honour <see cref="Draining.Needed"/>; no set can have this name. a8431fab
+    /// The note that is not empty while all members honour <see cref="Draining.Needed"/>; no set can have this name. Release 0.3
     /// would accept the drains that others refuse. It keeps a note like any other, but would drop a new property.
     /// </summary>
     public const string DrainsNote = "(drains)";
@@ -116,7 +116,7 @@ internal sealed record PlacementCommand
 /// <param name="IsDrained">Whether it is to have no replicas.</param>
 internal sealed record Draining(string Node, bool IsDrained)
 {
-    /// <summary>The drain is refused if fewer other processes stay; 0 in the commands of a8431fab.</summary>
+    /// <summary>The drain is refused if fewer other processes stay; 0 in the commands of release 0.3.</summary>
     public int Needed { get; init; }
 }
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;

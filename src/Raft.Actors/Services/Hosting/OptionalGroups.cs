@@ -7,8 +7,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The groups that a program names although its service may not have them (<see cref="NamedSet.HasOptionalGroups"/>), and of which the
-/// process's journal knows nothing. They don't start with the process (docs/design/actors.md).
+/// The groups that a program names although its service may not have them (<see cref="NamedSet.HasOptionalGroups"/>), and of
+/// which the process's journal knows nothing. They don't start with the process (docs/design/actors.md).
 /// </summary>
 internal sealed class OptionalGroups
 {

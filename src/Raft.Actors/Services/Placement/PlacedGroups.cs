@@ -27,9 +27,9 @@ internal sealed class PlacedGroups
         CampaignGate campaigns)
     {
         (SystemNode, _program) = (systemNode, program);
-        var (settings, log) = (systemNode.Settings, PlacedNodes.LogOf(system));
+        var (settings, log) = (systemNode.Settings, PlacedReplicas.LogOf(system));
         Routes = new GroupRoutes(system, settings, directory, program);
-        Nodes = new PlacedNodes(system, settings, directory, program, Routes);
+        Nodes = new PlacedReplicas(system, settings, directory, program, Routes);
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);
         var runtime = new CatalogRuntime(process, settings, client, campaigns, log, Follow);
         Context = runtime.Context;
@@ -55,7 +55,7 @@ internal sealed class PlacedGroups
 
     public GroupRoutes Routes { get; }
 
-    public PlacedNodes Nodes { get; }
+    public PlacedReplicas Nodes { get; }
 
     public PlannerContext Context { get; }
 

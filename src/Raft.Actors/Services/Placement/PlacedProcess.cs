@@ -25,7 +25,7 @@ internal sealed class PlacedProcess : ICatalogEnvironment
     private readonly RaftGroup _systemNode;
     private readonly NodeDirectory _directory;
     private readonly PlacedProgram _program;
-    private readonly PlacedNodes _nodes;
+    private readonly PlacedReplicas _nodes;
     private readonly NodeCapacity _capacity;
     private readonly ProcessFacts _facts;
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _missed = new();
@@ -33,7 +33,7 @@ internal sealed class PlacedProcess : ICatalogEnvironment
     private volatile bool _isLeaving;
 
     public PlacedProcess(
-        ExtendedActorSystem system, RaftGroup systemNode, NodeDirectory directory, PlacedProgram program, PlacedNodes nodes)
+        ExtendedActorSystem system, RaftGroup systemNode, NodeDirectory directory, PlacedProgram program, PlacedReplicas nodes)
     {
         (_system, _systemNode, _directory, _program, _nodes) = (system, systemNode, directory, program, nodes);
         _capacity = new NodeCapacity(Settings, JournalSetup.JournalOf(system)?.Disk);

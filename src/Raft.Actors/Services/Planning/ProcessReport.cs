@@ -24,13 +24,13 @@ internal sealed record ProcessReport(string Node, ProcessFacts Facts, IReadOnlyL
     /// <summary>Whether it has looked for journals of the program's groups, and runs a node for each that it has found.</summary>
     public bool HasLooked { get; init; }
 
-    /// <summary>Whether its catalogue can refuse a drain; false from a8431fab.</summary>
+    /// <summary>Whether its catalogue can refuse a drain; false from release 0.3.</summary>
     public bool ChecksDrains { get; init; }
 
-    /// <summary>Whether its node of the system group answers <see cref="ClusterRecovers"/>; false from c844d11e.</summary>
+    /// <summary>Whether its node of the system group answers <see cref="ClusterRecovers"/>; false from release 0.4.</summary>
     public bool NotesRecoveries { get; init; }
 
-    /// <summary>The newest cluster of each group that it knows to be recovered online; null from a8431fab.</summary>
+    /// <summary>The newest cluster of each group that it knows to be recovered online; null from release 0.3.</summary>
     public Dictionary<string, string>? Recovered { get; init; }
 
     /// <summary>Whether it wants to lead.</summary>

@@ -17,27 +17,27 @@ internal sealed record EndDeciding
     public static readonly EndDeciding Instance = new();
 }
 
-/// <summary>Commands for the state machine to decide. Each gets one <see cref="Outcome"/>, unless the term ends.</summary>
+/// <summary>Commands for the state machine to decide. Each gets one <see cref="Resolution"/>, unless the term ends.</summary>
 /// <param name="Commands">The commands, in the order of their arrival.</param>
-internal sealed record DecideCommands(IReadOnlyList<AdmittedCommand> Commands);
+internal sealed record DecideCommands(IReadOnlyList<RelayedCommand> Commands);
 
 /// <summary>A command for which the leader has room.</summary>
 /// <param name="Ticket">Its number in this term, from 1.</param>
 /// <param name="Client">Its client.</param>
 /// <param name="Proposal">The command.</param>
-internal readonly record struct AdmittedCommand(long Ticket, IActorRef Client, Proposal Proposal);
+internal readonly record struct RelayedCommand(long Ticket, IActorRef Client, Proposal Proposal);
 
 /// <summary>What the state machine has decided. Only the leader of this term may act on it.</summary>
 /// <param name="Term">The term in which it was decided.</param>
-/// <param name="Outcomes">The outcomes, in the order in which their entries must enter the log.</param>
-internal sealed record Decided(Term Term, IReadOnlyList<Outcome> Outcomes);
+/// <param name="Resolutions">The resolutions, in the order in which their entries must enter the log.</param>
+internal sealed record Decided(Term Term, IReadOnlyList<Resolution> Resolutions);
 
 /// <summary>An entry to append, or the reply to a command that needs none.</summary>
 /// <param name="Ticket">The command's ticket; <see cref="NoTicket"/> for an entry of the state machine's own.</param>
 /// <param name="Entry">The entry's command.</param>
 /// <param name="Origin">The entry's origin.</param>
 /// <param name="Reply">The reply, with any request id; null if there is an entry.</param>
-internal readonly record struct Outcome(long Ticket, ReadOnlyMemory<byte> Entry, CommandOrigin? Origin, ClientReply? Reply)
+internal readonly record struct Resolution(long Ticket, ReadOnlyMemory<byte> Entry, CommandOrigin? Origin, ClientReply? Reply)
 {
     public const long NoTicket = 0;
 }

@@ -45,7 +45,7 @@ internal interface IDecidingStateMachine : IStateMachine
     /// Decides a command, at once or later. Called only between <see cref="BeginTerm"/> and <see cref="EndTerm"/>, and never for
     /// a repetition of a command that is applied or pending.
     /// </summary>
-    void Decide(IUndecidedCommand command);
+    void Decide(IPendingCommand command);
 
     /// <summary>
     /// A decision of this term was committed, but won't reach <see cref="IStateMachine.Apply"/>, for example because its session

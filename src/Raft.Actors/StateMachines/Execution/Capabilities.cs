@@ -37,7 +37,7 @@ internal sealed record Capabilities
     /// <summary>Captures the state to compare it with other replicas; returns null while they may rightly differ.</summary>
     public Func<IStateCapture?>? CaptureCanonical { get; init; }
 
-    /// <summary>Whether c844d11e stores the same state in other bytes, so that its hash of the state differs.</summary>
+    /// <summary>Whether release 0.4 stores the same state in other bytes, so that its hash of the state differs.</summary>
     public Func<bool>? HasNewLayout { get; init; }
 
     /// <summary>The newest entry after which the replicas compare their states at once, whatever the settings say.</summary>

@@ -19,7 +19,7 @@ internal sealed class StateChecks(
     private IStateCheck? _current;
 
     /// <summary>
-    /// Hashes of different kinds are not compared. So one that c844d11e would not reach is given as the other kind.
+    /// Hashes of different kinds are not compared. So one that release 0.4 would not reach is given as the other kind.
     /// </summary>
     private bool _isOfOtherKind;
 

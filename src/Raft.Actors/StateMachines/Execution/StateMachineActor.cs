@@ -23,14 +23,14 @@ namespace Raft.Actors.Execution;
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="guards">Observe the state machine.</param>
-/// <param name="decider">
+/// <param name="adapter">
 /// Null unless the state machine decides commands, has leader tasks, or lets queries wait.
 /// </param>
 /// <param name="capabilities">What else the state machine can do.</param>
 /// <param name="stores">Null unless the state can have a store.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-    ChangeLog changes, StateMachineGuards guards, CommandDecider? decider, Capabilities capabilities, StoreSetup? stores)
+    ChangeLog changes, StateMachineGuards guards, StateMachineAdapter? adapter, Capabilities capabilities, StoreSetup? stores)
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -52,9 +52,9 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes, StateMachineGuards guards, CommandDecider? decider = null, StoreSetup? stores = null) =>
+        ChangeLog changes, StateMachineGuards guards, StateMachineAdapter? adapter = null, StoreSetup? stores = null) =>
         Akka.Actor.Props.Create<StateMachineActor>(
-            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider, Capabilities.Of(machine),
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, adapter, Capabilities.Of(machine),
             stores);
 
     protected override void OnReceive(object message)
@@ -73,18 +73,18 @@ internal sealed class StateMachineActor(
             case StoreTurn turn: turn.Run(); break;
             case IStateCheck check: _checks.Continue(check); break;
             default:
-                if (decider?.Receive(message) != true) Unhandled(message);
+                if (adapter?.Receive(message) != true) Unhandled(message);
                 break;
         }
 
         RequireStore();
-        decider?.EndTurn(_lastApplied);
+        adapter?.EndTurn(_lastApplied);
     }
 
     protected override void PreStart()
     {
         guards.Calls.Start();
-        decider?.OnStarted(Context, _state);
+        adapter?.OnStarted(Context, _state);
         _committer = stores is null ? null : new StoreCommitter(capabilities.Stored!, stores, Context)
         {
             Sessions = totals => _state.Summarize(totals, isRestoring: _restoring is not null),
@@ -99,7 +99,7 @@ internal sealed class StateMachineActor(
         guards.Calls.Stop();
         _committer?.Stop();
         EndSnapshot();
-        decider?.OnStopped();
+        adapter?.OnStopped();
     }
 
     /// <summary>After a read has failed, whatever the state machine has made of it must not leave this actor.</summary>
@@ -116,7 +116,7 @@ internal sealed class StateMachineActor(
 
     private void OnApply(ApplyCommitted apply)
     {
-        if (apply.HasDiverged) decider?.OnDiverged();
+        if (apply.HasDiverged) adapter?.OnDiverged();
         var replies = new ReplyBatches(replyAs, maxReplyBytes);
         using var waiting = apply.Waiting.GetEnumerator();
         var isWaiting = waiting.MoveNext();
@@ -173,8 +173,8 @@ internal sealed class StateMachineActor(
         RequireStore();
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
-        decider?.OnApplied(entry);
-        var isLost = decider is { Decides: true } && entry.Kind == EntryKind.Command && reply is SessionExpired or Overloaded;
+        adapter?.OnApplied(entry);
+        var isLost = adapter is { Decides: true } && entry.Kind == EntryKind.Command && reply is SessionExpired or Overloaded;
         return isLost ? OutcomeUnknown.OfLostDecision(requestId: 0) : reply;
     }
 
@@ -321,7 +321,7 @@ internal sealed class StateMachineActor(
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
-            if (decider?.TryBeginQuery(all, query, _lastApplied) == true) return null;
+            if (adapter?.TryBeginQuery(all, query, _lastApplied) == true) return null;
             return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
 #pragma warning disable CA1031 // The user's code may throw anything; only this query fails.

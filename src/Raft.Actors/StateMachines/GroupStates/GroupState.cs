@@ -66,8 +66,8 @@ internal sealed class GroupState
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
     public ClientReply? Apply(LogEntry entry)
     {
-        if (ReplicaHashes.Passes(Now, entry.Time, ReplicaHashes.CheckpointInterval))
-            _guards.Hashes.AddCheckpoint(entry.Index.Previous());
+        if (ReplicaHashes.Passes(Now, entry.Time, ReplicaHashes.SampleInterval))
+            _guards.Hashes.AddSample(entry.Index.Previous());
         if (entry.Kind == EntryKind.EffectsDelivered)
         {
             foreach (var delivered in EffectIds.Decode(entry.Command)) _outbox.Remove(delivered);

@@ -44,12 +44,12 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
     /// <returns>What the heartbeats carry; null while nothing is applied.</returns>
     public Comparison? OnHeartbeat(ClusterConfiguration members)
     {
-        var (applied, checkpoint) = hashes.Newest;
+        var (applied, sample) = hashes.Newest;
         var isIdle = applied == _appliedBefore;
         _appliedBefore = applied;
         if (_round.Index == LogIndex.Zero || _reports.Count >= members.All.Count || ++_heartbeats >= HeartbeatsPerRound)
         {
-            _round = EndRound(members) with { Index = isIdle ? applied : checkpoint };
+            _round = EndRound(members) with { Index = isIdle ? applied : sample };
             if (Report(_round.Index) is { } own) _reports.Add(own);
         }
 

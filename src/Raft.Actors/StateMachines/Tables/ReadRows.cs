@@ -28,7 +28,7 @@ internal sealed class ReadRows<TValue>(RowCache cache, byte table, RowFormat<TVa
         _last = (key, value);
         if (value is null) return;
         var bytes = format.MemoryOf(key, value);
-        if (!cache.Admits(table, key, bytes)) return;
+        if (!cache.Accepts(table, key, bytes)) return;
         _rows.Add(key, value);
         cache.OnAdded(this, key, bytes);
     }

@@ -25,7 +25,7 @@ internal sealed class RowCache
     public long MaxBytes { get; set; }
 
     /// <summary>Notes that a row was read from the store, and returns whether to keep it.</summary>
-    public bool Admits(byte table, string key, long bytes)
+    public bool Accepts(byte table, string key, long bytes)
     {
         if (bytes >= LargeBytes || _bytes + bytes <= MaxBytes) return bytes <= MaxBytes;
         var slots = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(MaxBytes / BytesPerSlot, 16, MaxSlots));

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Counters;
 

@@ -7,7 +7,7 @@ using Grpc.Net.Client;
 using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Etcd;
 

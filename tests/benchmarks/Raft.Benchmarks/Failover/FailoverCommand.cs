@@ -3,7 +3,7 @@ using System.Globalization;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Failover;
 

@@ -3,7 +3,8 @@ using System.Diagnostics;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
 using Raft.Host.Client;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Http;
 

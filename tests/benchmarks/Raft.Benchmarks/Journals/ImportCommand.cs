@@ -11,7 +11,7 @@ using Raft.Actors.Persistence;
 using Raft.Actors.Persistence.Import;
 using Raft.Actors.Sqlite;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Journals;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Locks;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Memory;
 

@@ -1,4 +1,4 @@
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Method;
 

@@ -1,6 +1,6 @@
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Placement;
 

@@ -6,7 +6,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 using Raft.Benchmarks.Counters;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 
@@ -39,12 +39,17 @@ internal sealed class PlacedService : IAsyncDisposable
     public static async Task<PlacedService> StartAsync(int number, int firstPort, string data)
     {
         var builder = ServiceHost.Builder(number, firstPort, data, (akka, join) => akka
-            .WithReplicatedActors("actors", actors => actors.Add<Counter>().Add<Document>().Raft = raft =>
+            .WithReplicatedActors("actors", actors =>
             {
-                join(raft);
+                // A measurement can't wait half an hour for its further processes to get groups.
+                actors.SplitAfter = TimeSpan.Zero;
+                actors.Add<Counter>().Add<Document>().Raft = raft =>
+                {
+                    join(raft);
 
-                // The processes share one disk and one memory, so none has more room than another.
-                (raft.Placement, raft.MinFreeSpace) = (true, 0);
+                    // The processes share one disk and one memory, so none has more room than another.
+                    (raft.Placement, raft.MinFreeSpace) = (true, 0);
+                };
             }));
         builder.Services.AddReplicatedActors().AddRaftGroups();
         var host = builder.Build();

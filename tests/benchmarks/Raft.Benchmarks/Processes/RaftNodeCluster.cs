@@ -6,7 +6,7 @@ using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 

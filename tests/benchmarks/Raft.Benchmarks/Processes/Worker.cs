@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Processes;
 

@@ -1,5 +1,5 @@
 using Raft.Benchmarks.Method;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Processes;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.State;
 

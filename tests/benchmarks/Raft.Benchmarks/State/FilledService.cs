@@ -1,7 +1,7 @@
 using Raft.Benchmarks.Counters;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.State;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
 
 namespace Raft.Benchmarks.State;

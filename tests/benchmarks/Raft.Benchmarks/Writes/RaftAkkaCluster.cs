@@ -1,6 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 
 namespace Raft.Benchmarks.Writes;

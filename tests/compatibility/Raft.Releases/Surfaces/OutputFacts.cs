@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Releases.Hosts;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;

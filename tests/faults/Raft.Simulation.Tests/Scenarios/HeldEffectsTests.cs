@@ -58,12 +58,12 @@ public sealed class HeldEffectsTests
         cluster.TellSupervisors("n1 n2 n3", new DeliverEffects((_, _) => Task.CompletedTask, calls));
         var leader = cluster.AwaitLeader(TimeSpan.FromSeconds(5));
 
-        foreach (var isFenced in new[] { false, true })
+        foreach (var isCutOff in new[] { false, true })
         {
             cluster.Run(TimeSpan.FromSeconds(4));
             cluster.TellSupervisors(leader, Hold);
             cluster.Settle();
-            Assert.Equal(isFenced ? TimeSpan.FromSeconds(5) : null, calls.Fenced);
+            Assert.Equal(isCutOff ? TimeSpan.FromSeconds(5) : null, calls.CutOffAt);
         }
     }
 
@@ -91,11 +91,11 @@ public sealed class HeldEffectsTests
     {
         public bool MayHavePredecessor => true;
 
-        public TimeSpan? Fenced { get; private set; }
+        public TimeSpan? CutOffAt { get; private set; }
 
         public string? Hold(bool freezes) => null;
 
-        public bool Fence(TimeSpan age) => (Fenced = age) is not null;
+        public bool CutOff(TimeSpan age) => (CutOffAt = age) is not null;
 
         public void Open()
         {

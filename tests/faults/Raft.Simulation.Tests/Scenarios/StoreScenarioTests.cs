@@ -52,7 +52,7 @@ public sealed class StoreScenarioTests
         store.AwaitSuccessor();
         Assert.Contains(
             store.Cluster.Sent<AppendEntries>(former).SelectMany(append => append.Entries),
-            entry => entry.Kind == EntryKind.Command && Command.Parser.ParseFrom(entry.Command.Span).Checkpoint is not null);
+            entry => entry.Kind == EntryKind.Command && Command.Parser.ParseFrom(entry.Command.Span).TimeRecord is not null);
         KeepAlive(store, lease, seconds: 1);
 
         store.Cluster.Heal();

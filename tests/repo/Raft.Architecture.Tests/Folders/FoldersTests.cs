@@ -88,6 +88,10 @@ public sealed class FoldersTests
             checks.Select(f => SimulationArrows.Checks.FolderOf(f.Path)).Distinct().Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public void The_folders_of_the_commands_use_each_other_in_the_order_of_the_help() =>
+        AssertNone(HostArrows.Commands.Violations(Product.Types));
+
     /// <summary>Lists all violations whole, which <c>Assert.Empty</c> does not.</summary>
     private static void AssertNone(IEnumerable<string> violations)
     {

@@ -26,4 +26,17 @@ internal static class HostArrows
         ]),
         (Arrows.Root, ["Client", "Commands", "Hosting", "Launching"]),
     ]);
+
+    /// <summary>The folders of the commands follow the headings of <c>raft --help</c>, in their order.</summary>
+    public static readonly Arrows Commands = Arrows.Of("src/Raft.Host/Commands",
+    [
+        ("Shared", []),
+        ("Running", ["Shared"]),
+        ("Using", ["Shared"]),
+        ("Inspecting", ["Shared", "Using"]),
+        ("Operating", ["Shared", "Using", "Inspecting"]),
+        ("Securing", ["Shared"]),
+        ("Testing", ["Shared", "Using"]),
+        (Arrows.Root, ["Shared", "Running", "Using", "Inspecting", "Operating", "Securing", "Testing"]),
+    ]);
 }

@@ -33,7 +33,11 @@ internal static class SimulationArrows
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
             "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing", "News",
         ]),
-    ]);
+    ]) with
+    {
+        // The workloads of raft simulate.
+        Areas = ["BuiltIn"],
+    };
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>
     public static readonly Arrows Checks = Arrows.Of("src/Raft.Simulation/Checks",

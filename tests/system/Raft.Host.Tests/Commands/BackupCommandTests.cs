@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using System.IO.Pipes;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Operating;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
 using Raft.Host.Tests.Http;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore;
 using Raft.Host.Client;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Tests.Http;
 using Xunit;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Raft.Host.Client;
 using Raft.Host.Commands;
+using Raft.Host.Commands.Using;
 using Raft.Host.Tests.Http;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Raft.Host.Client;
 using Raft.Host.Commands;
+using Raft.Host.Commands.Using;
 using Raft.Host.Tests.Http;
 using Raft.Host.Tests.Services.Placement;
 using Raft.Testing.Services;

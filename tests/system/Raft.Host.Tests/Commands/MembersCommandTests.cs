@@ -6,6 +6,8 @@ using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Commands;
+using Raft.Host.Commands.Operating;
+using Raft.Host.Commands.Shared;
 using Raft.Host.Tests.Http;
 using Xunit;
 using static Raft.Host.Tests.Http.Statuses;

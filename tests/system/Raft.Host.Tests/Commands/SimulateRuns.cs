@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Simulation;
 
 namespace Raft.Host.Tests.Commands;

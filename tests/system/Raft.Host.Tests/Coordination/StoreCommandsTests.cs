@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Client;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Using;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Dev;
 using Raft.Host.Hosting;
 using Xunit;

@@ -1,6 +1,6 @@
 using Akka.Configuration.Hocon;
 using Raft.Actors.Protocol;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Dev;
 using Raft.Programs.Hosting;
 using Xunit;

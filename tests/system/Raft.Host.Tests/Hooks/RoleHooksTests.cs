@@ -1,7 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hooks;
 using Raft.Host.Hosting;
 using Xunit;

@@ -3,7 +3,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 using Xunit;
 

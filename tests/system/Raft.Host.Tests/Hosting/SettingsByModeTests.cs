@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Raft.Host.Client;
 using Raft.Host.Commands;
+using Raft.Host.Commands.Using;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Commands;
 using Xunit;

@@ -110,8 +110,8 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         var printed = await CommandLine.ExpectAsync(ExitCode.Done, ["kinds", "--node", $"http://{server.Address}"]);
 
         Assert.Contains(
-            "bank-0 has not switched from db5aba17: it waits for n2, n3\n"
-            + "bank-1 has not switched from db5aba17: its leader knows for whom it waits\n",
+            "bank-0 has not switched from release 0.2: it waits for n2, n3\n"
+            + "bank-1 has not switched from release 0.2: its leader knows for whom it waits\n",
             printed,
             StringComparison.Ordinal);
     }

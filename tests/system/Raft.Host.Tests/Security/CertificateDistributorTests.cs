@@ -1,5 +1,5 @@
 using Raft.Actors.Remote.Security;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Securing;
 using Raft.Host.Tests.Processes;
 using Raft.Programs.Security;
 using Xunit;

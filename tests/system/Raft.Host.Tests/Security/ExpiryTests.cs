@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Raft.Actors.Doctor;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 using Xunit;
 

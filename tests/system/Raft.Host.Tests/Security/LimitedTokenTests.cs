@@ -197,9 +197,9 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
     public async Task Its_client_sends_only_the_requests_that_it_knows()
     {
         await using var client = new ScopedClient(_node.Node.Client, new KeyScope(["shop/"]));
-        var checkpoint = new Command { Checkpoint = new LeaseCheckpoint() }.ToByteArray();
+        var record = new Command { TimeRecord = new LeaseTimeRecord() }.ToByteArray();
 
-        await Assert.ThrowsAsync<OutOfScopeException>(() => client.ProposeAsync(checkpoint));
+        await Assert.ThrowsAsync<OutOfScopeException>(() => client.ProposeAsync(record));
         await Assert.ThrowsAsync<OutOfScopeException>(() => client.QueryAsync(new AccessQuery { Tokens = true }.ToByteArray()));
     }
 

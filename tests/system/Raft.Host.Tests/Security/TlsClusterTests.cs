@@ -15,7 +15,7 @@ using Raft.Actors.Remote.Signing;
 using Raft.Actors.Remote.Tcp;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Watching;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;

@@ -123,7 +123,7 @@ public sealed class BusyBackupTests
             return Passed.Task.IsCompleted ? null : "the gate is closed";
         }
 
-        public bool Fence(TimeSpan age) => true;
+        public bool CutOff(TimeSpan age) => true;
 
         public void Open()
         {

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
-using Raft.Host.Commands;
+using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 using Xunit;
 

@@ -26,7 +26,7 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
 
     public IDecidingLeader Leader { get; private set; } = null!;
 
-    public List<IUndecidedCommand> Commands { get; } = [];
+    public List<IPendingCommand> Commands { get; } = [];
 
     public List<IPendingQuery> Queries { get; } = [];
 
@@ -50,7 +50,7 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
 
     public void EndTerm() => _calls.Enqueue("end");
 
-    public void Decide(IUndecidedCommand command)
+    public void Decide(IPendingCommand command)
     {
         var text = TextMachine.Text(command.Command);
         _calls.Enqueue(text);

@@ -10,13 +10,13 @@ internal sealed class HeldCalls : IHeldCalls
     public string State { get; private set; } = "open";
 
     /// <summary>The age from which repetitions are to be shut out; null if nobody has asked for that.</summary>
-    public TimeSpan? Fenced { get; private set; }
+    public TimeSpan? CutOffAt { get; private set; }
 
     public string? Hold(bool freezes) => State = freezes ? "frozen" : "draining";
 
-    public bool Fence(TimeSpan age)
+    public bool CutOff(TimeSpan age)
     {
-        Fenced = age;
+        CutOffAt = age;
         return true;
     }
 

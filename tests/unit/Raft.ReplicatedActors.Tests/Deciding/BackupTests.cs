@@ -96,15 +96,15 @@ public sealed class BackupTests : WorkerTests
         var timely = WorkAsync("dan", (_, context) => AddAsync(context));
         Pass(TimeSpan.FromSeconds(4));
 
-        Assert.False(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+        Assert.False(Bank.Hold.CutOff(TimeSpan.FromSeconds(5)));
         Node.Run();
-        Assert.True(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+        Assert.True(Bank.Hold.CutOff(TimeSpan.FromSeconds(5)));
         Node.HoldsHandlers = false;
         Bank.Restart();
 
         Assert.Contains("a backup has begun since", Thrown<OutcomeUnknownException>(late), StringComparison.Ordinal);
         Assert.Equal((1, "2"), (Now(plain), Now(timely)));
-        Assert.False(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+        Assert.False(Bank.Hold.CutOff(TimeSpan.FromSeconds(5)));
     }
 
     [Fact]

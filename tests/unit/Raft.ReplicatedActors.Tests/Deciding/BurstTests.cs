@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Reads;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -7,7 +8,7 @@ namespace Raft.ReplicatedActors.Tests.Deciding;
 /// <summary>More messages at once than can wait for an actor that is stuck.</summary>
 public sealed class BurstTests : WorkerTests
 {
-    private const int Size = Decider.MaxWaiting + 100;
+    private const int Size = CommandSequencer.MaxWaiting + 100;
 
     [Theory]
     [InlineData(true)]
@@ -37,9 +38,10 @@ public sealed class BurstTests : WorkerTests
 
         Pass(TimeSpan.FromSeconds(1));
 
-        Assert.All([.. calls[(running + Decider.MaxWaiting)..], Send(areCommands)], call => Thrown<OverloadedException>(call));
+        Assert.All(
+            [.. calls[(running + CommandSequencer.MaxWaiting)..], Send(areCommands)], call => Thrown<OverloadedException>(call));
         RunAll();
-        Assert.Equal(running + Decider.MaxWaiting, calls.Count(call => call.IsCompletedSuccessfully));
+        Assert.Equal(running + CommandSequencer.MaxWaiting, calls.Count(call => call.IsCompletedSuccessfully));
     }
 
     [Theory]

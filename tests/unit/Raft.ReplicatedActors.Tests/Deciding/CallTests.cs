@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;

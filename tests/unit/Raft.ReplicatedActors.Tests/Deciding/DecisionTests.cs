@@ -4,10 +4,10 @@ using Raft.Actors.Clients;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 

@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Reads;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
@@ -104,12 +106,12 @@ public sealed class HandlerTests : WorkerTests
     public void The_queue_of_an_actor_has_a_limit()
     {
         _ = WorkAsync("ann", WaitAsync);
-        for (var i = 0; i < Decider.MaxWaiting; i++) _ = Get("ann").AskAsync(new Add(1));
+        for (var i = 0; i < CommandSequencer.MaxWaiting; i++) _ = Get("ann").AskAsync(new Add(1));
 
         Thrown<OverloadedException>(Get("ann").AskAsync(new Add(1)));
 
         OpenGate();
-        Assert.Equal(100 + Decider.MaxWaiting, CountOf("ann"));
+        Assert.Equal(100 + CommandSequencer.MaxWaiting, CountOf("ann"));
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using Akka.Configuration;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.ReplicatedActors.Hosting;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;

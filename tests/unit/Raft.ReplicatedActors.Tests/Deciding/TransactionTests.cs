@@ -1,11 +1,11 @@
 using Raft.ReplicatedActors.Hosting;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
-/// <summary>Commands of several actors with one placement key that take effect together.</summary>
+/// <summary>Commands of several actors with one affinity key that take effect together.</summary>
 public sealed class TransactionTests : WorkerTests
 {
     public TransactionTests()
@@ -77,7 +77,7 @@ public sealed class TransactionTests : WorkerTests
 
     [Fact]
     public void A_call_to_another_placement_key_is_refused() => Assert.Equal(
-        "A transaction of the placement key 'bank' can't call Worker/shop/cat, which has the key 'shop': use Tell, which is sent "
+        "A transaction of the affinity key 'bank' can't call Worker/shop/cat, which has the key 'shop': use Tell, which is sent "
         + "after the commit.",
         Thrown<ActorRefusedException>(TogetherAsync("bank/ann", (_, context) => MoveAsync(context, "shop/cat"))));
 
@@ -171,9 +171,9 @@ public sealed class TransactionTests : WorkerTests
         var catalog = new ReplicatedActorsOptions { Groups = 16 }.Add<Worker>().PlaceBy<Worker>(name => name[..4]).ToCatalog();
         var (group, call) = (catalog.GroupOf("Worker", "bank/ann"), new Call { Kind = "Worker", Name = "bank/bob" });
 
-        Assert.Null(new PlacementCheck(catalog, group).ProblemOf(call));
+        Assert.Null(new AffinityCheck(catalog, group).ProblemOf(call));
         Assert.EndsWith(
-            "same PlaceBy<Worker>.", new PlacementCheck(catalog, group + 1).ProblemOf(call), StringComparison.Ordinal);
+            "same PlaceBy<Worker>.", new AffinityCheck(catalog, group + 1).ProblemOf(call), StringComparison.Ordinal);
     }
 
     [Theory]

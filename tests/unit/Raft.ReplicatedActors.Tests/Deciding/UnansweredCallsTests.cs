@@ -1,5 +1,5 @@
-using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;

@@ -2,10 +2,12 @@ using System.Buffers;
 using System.Text;
 using Raft.Actors.Deciding;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Upgrades;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;

@@ -4,11 +4,12 @@ using Raft.Actors.Clients;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Upgrades;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -65,7 +66,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         for (var i = 0; i < 2; i++)
         {
             Now(Get("ann").AskAsync(new Add(1)));
-            Pass(CommandGate.ReportDelay);
+            Pass(LeaderUpgrade.ReportDelay);
         }
 
         Assert.Equal(["n3"], Bank.Awaited);
@@ -73,7 +74,7 @@ public sealed class VersionUpgradeTests : WorkerTests
 
         Node.FailOver();
         Learn(DecisionReaders.All);
-        Pass(CommandGate.ReportDelay);
+        Pass(LeaderUpgrade.ReportDelay);
 
         Assert.Single(Bank.Awaited);
         Assert.Empty(Now(Bank.Inspector.GetOverviewAsync()).Unswitched);
@@ -139,7 +140,8 @@ public sealed class VersionUpgradeTests : WorkerTests
         Learn(DecisionReaders.All);
         var snapshot = new ReadOnlySequence<byte>(Bank.Snapshot());
 
-        Assert.True(Entries.ParseCommand(Node.Log[^1].Command) is { Groups: 1, Version: int.MaxValue, RaiseVersion: not null });
+        var upgrade = Node.Log.Select(e => Entries.ParseCommand(e.Command)).Single(one => one?.VersionUpgrade is not null);
+        Assert.True(upgrade is { Groups: 1, Version: int.MaxValue, RaiseVersion: not null });
         Assert.True(SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header));
         Assert.Equal(int.MaxValue, header.Version);
         Bank.Restart();

@@ -6,7 +6,8 @@ using Raft.Actors.Effects;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -14,6 +15,7 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 

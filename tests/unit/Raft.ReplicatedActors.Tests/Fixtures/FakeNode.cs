@@ -4,7 +4,8 @@ using Raft.Actors.Effects;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Machine;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 
@@ -251,7 +252,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public void Dispose() => all.Remove(this);
     }
 
-    private sealed class Command(FakeNode node, ReadOnlyMemory<byte> bytes, string identity) : IUndecidedCommand
+    private sealed class Command(FakeNode node, ReadOnlyMemory<byte> bytes, string identity) : IPendingCommand
     {
         private readonly TimeSpan _beganAt = node.Now;
 
@@ -259,7 +260,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public ReadOnlyMemory<byte> Bytes => bytes;
 
-        ReadOnlyMemory<byte> IUndecidedCommand.Command => bytes;
+        ReadOnlyMemory<byte> IPendingCommand.Command => bytes;
 
         public ReadOnlyMemory<byte> Metadata { get; init; }
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Machine;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 

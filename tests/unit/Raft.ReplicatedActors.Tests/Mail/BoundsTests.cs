@@ -1,9 +1,9 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Tables;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Inspection;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Mail;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Raft.Actors.Tables;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Mail;

@@ -1,6 +1,6 @@
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 using static Raft.ReplicatedActors.Tests.Shapes.Deployments;
 

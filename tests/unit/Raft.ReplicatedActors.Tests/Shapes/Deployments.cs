@@ -1,6 +1,6 @@
 using System.Text;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 

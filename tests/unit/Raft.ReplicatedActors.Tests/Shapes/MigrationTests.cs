@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Raft.Actors.Clients;
-using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Upgrades;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Shapes;
@@ -166,7 +166,7 @@ public sealed class MigrationTests : IDisposable
         group.Gain<FirstCustomer>(5);
         group.Deploy<SecondCustomer>(BothWays, isEarlierRelease: true);
         Assert.Throws<OverloadedException>(() => group.Gain<SecondCustomer>(1));
-        group.Pass(CommandGate.ReportDelay);
+        group.Pass(LeaderUpgrade.ReportDelay);
 
         Assert.Contains("all members", Assert.Throws<ActorFailedException>(() => group.Gain<SecondCustomer>(1)).Message);
         Assert.Equal(600, group.Gain<SecondCustomer>(100));

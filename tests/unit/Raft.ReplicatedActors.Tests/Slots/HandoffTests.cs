@@ -5,9 +5,9 @@ using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
+using Raft.ReplicatedActors.Storage;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Slots;

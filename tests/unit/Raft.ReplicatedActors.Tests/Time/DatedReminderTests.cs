@@ -1,4 +1,4 @@
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;

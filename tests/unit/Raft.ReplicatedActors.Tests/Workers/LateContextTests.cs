@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -23,7 +23,7 @@ public sealed class LateContextTests
         var runner = new WorkerRunner(maxThreads: 2, endProcess: _ => { });
         await using var services = new ServiceCollection().AddSingleton(ended).BuildServiceProvider();
         var host = new ActorHost { Runner = runner, Services = services };
-        var scheduler = new ActivationScheduler(Catalog, host, turns: null!, (failure, _) => logged.SetResult(failure));
+        var scheduler = new HandlerScheduler(Catalog, host, turns: null!, (failure, _) => logged.SetResult(failure));
         var call = Catalog.KindOf(typeof(Careless)).CallOf(Catalog.Codec, "a", isAsynchronous ? new BeginLater() : new Begin());
 
         runner.Run(new Job(scheduler, call, ended));
@@ -52,8 +52,8 @@ public sealed class LateContextTests
         }
     }
 
-    private sealed class Job(ActivationScheduler scheduler, Call call, TaskCompletionSource ended)
-        : HandlerJob(scheduler, call, "Careless/a", Catalog.FindHandler(call, isCommand: true, 1))
+    private sealed class Job(HandlerScheduler scheduler, Call call, TaskCompletionSource ended)
+        : HandlerJob(scheduler, call, "Careless/a", scheduler.Catalog.FindHandler(call, isCommand: true, 1))
     {
         public override CommandContext NewCommandContext() => throw new NotSupportedException();
 

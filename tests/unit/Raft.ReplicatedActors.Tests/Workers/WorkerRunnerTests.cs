@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -244,7 +244,7 @@ public sealed class WorkerRunnerTests : IDisposable
     {
         var services = new ServiceCollection().AddSingleton(deed).BuildServiceProvider();
         var host = new ActorHost { Runner = _runner, Services = services };
-        var scheduler = new ActivationScheduler(Catalog, host, turns: null!, (failure, _) => _failures.Enqueue(failure));
+        var scheduler = new HandlerScheduler(Catalog, host, turns: null!, (failure, _) => _failures.Enqueue(failure));
         var job = new Job(scheduler, Catalog.KindOf(typeof(Doer)).CallOf(Catalog.Codec, "a", command)) { AttemptId = attempt };
         _runner.Run(job);
         return job;
@@ -265,8 +265,8 @@ public sealed class WorkerRunnerTests : IDisposable
         public Task Handle(DoLater command) => deed.Later!();
     }
 
-    private sealed class Job(ActivationScheduler scheduler, Call call)
-        : HandlerJob(scheduler, call, "Doer/a", Catalog.FindHandler(call, isCommand: true, 1))
+    private sealed class Job(HandlerScheduler scheduler, Call call)
+        : HandlerJob(scheduler, call, "Doer/a", scheduler.Catalog.FindHandler(call, isCommand: true, 1))
     {
         private readonly TaskCompletionSource<Outcome> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

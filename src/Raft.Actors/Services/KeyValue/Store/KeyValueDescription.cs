@@ -26,7 +26,7 @@ internal static class KeyValueDescription
             Command.OperationOneofCase.GrantLease => $"grant a lease of {Seconds(parsed.GrantLease)}",
             Command.OperationOneofCase.RenewLease => $"renew lease {parsed.RenewLease}",
             Command.OperationOneofCase.RevokeLease => $"revoke lease {parsed.RevokeLease}",
-            Command.OperationOneofCase.Checkpoint => Of(parsed.Checkpoint),
+            Command.OperationOneofCase.TimeRecord => Of(parsed.TimeRecord),
             Command.OperationOneofCase.Lock => $"lock {parsed.Lock.Name} with lease {parsed.Lock.Lease}",
             Command.OperationOneofCase.Proclaim => $"proclaim in {parsed.Proclaim.Name} with lease {parsed.Proclaim.Lease}",
             _ => AccessState.Parse(parsed is { HasAccess: true } ? parsed.Access.Memory : command) switch
@@ -94,9 +94,9 @@ internal static class KeyValueDescription
         _ => $"get {operation.Key}",
     };
 
-    private static string Of(LeaseCheckpoint checkpoint) =>
-        checkpoint.Expired.Count > 0 ? $"expire lease {Some(checkpoint.Expired, mark => mark.Id > 0 ? $"{mark.Id}" : "of a key")}"
-        : checkpoint.TakesOver ? "take over the leases"
+    private static string Of(LeaseTimeRecord record) =>
+        record.Expired.Count > 0 ? $"expire lease {Some(record.Expired, mark => mark.Id > 0 ? $"{mark.Id}" : "of a key")}"
+        : record.TakesOver ? "take over the leases"
         : "checkpoint of the leases";
 
     private static string Some<T>(IReadOnlyList<T> items, Func<T, string> describe)

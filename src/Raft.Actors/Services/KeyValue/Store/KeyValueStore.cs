@@ -94,7 +94,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     public bool NeedsSpace(ReadOnlyMemory<byte> command) =>
         !TryParse(Command.Parser, command, out var parsed) || parsed.OperationCase switch
         {
-            Operation.Delete or Operation.RenewLease or Operation.RevokeLease or Operation.Checkpoint => false,
+            Operation.Delete or Operation.RenewLease or Operation.RevokeLease or Operation.TimeRecord => false,
             Operation.Txn => TransactionRules.Puts(parsed.Txn),
 
             // An administrator must be able to revoke a token, and to be recorded, also above the quota.
@@ -264,7 +264,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         Operation.GrantLease => _leases.Grant(context, command.GrantLease, scope),
         Operation.RenewLease => _leases.Renew(context, command.RenewLease),
         Operation.RevokeLease => _leases.Revoke(context, command.RevokeLease),
-        Operation.Checkpoint => _leases.Checkpoint(context, command.Checkpoint),
+        Operation.TimeRecord => _leases.RecordTime(context, command.TimeRecord),
         Operation.Lock => _locks.Enqueue(context, command.Lock),
         Operation.Proclaim => _locks.Proclaim(context, command.Proclaim),
         _ => new StoreResult { Outcome = StoreOutcome.Invalid },

@@ -13,7 +13,7 @@ internal static class StoreSnapshot
     /// Begins the snapshot of a store that may have leases. Earlier releases take it for an impossible length and stop, instead
     /// of dropping the leases and keeping their keys for ever.
     /// </summary>
-    private const int Fence = -2;
+    private const int Mark = -2;
 
     public static IStateCapture Capture(int version, LeaseTable leases, KeySpace keys) =>
         version == 0 ? keys.Capture() : new VersionedCapture(version, leases.Capture(), keys.Capture());
@@ -22,8 +22,8 @@ internal static class StoreSnapshot
     public static IStateCapture CaptureHead(int version) =>
         version == 0 ? new JoinedCapture() : new VersionedCapture(version, new JoinedCapture(), new JoinedCapture());
 
-    public static bool BeginsWithFence(ReadOnlySequence<byte> snapshot) =>
-        new SequenceReader<byte>(snapshot) is var reader && reader.TryReadLittleEndian(out int first) && first == Fence;
+    public static bool BeginsWithMark(ReadOnlySequence<byte> snapshot) =>
+        new SequenceReader<byte>(snapshot) is var reader && reader.TryReadLittleEndian(out int first) && first == Mark;
 
     /// <summary>Reads all complete items; the bytes after them remain.</summary>
     /// <exception cref="FormatException">The bytes are not a snapshot that this release can read.</exception>
@@ -31,7 +31,7 @@ internal static class StoreSnapshot
     {
         while (true)
         {
-            if (version == 0 && BeginsWithFence(snapshot)) snapshot = snapshot.Slice(sizeof(int));
+            if (version == 0 && BeginsWithMark(snapshot)) snapshot = snapshot.Slice(sizeof(int));
             if (!SnapshotRecords.TryRead(Item.Parser, ref snapshot, out var item)) return;
             if (item.Key.Length > 0) keys.Restore(item);
             else if (item.Granted is { } lease) leases.Restore(lease);
@@ -63,7 +63,7 @@ internal static class StoreSnapshot
         private void Begin(IBufferWriter<byte> snapshot)
         {
             _hasBegun = true;
-            BinaryPrimitives.WriteInt32LittleEndian(snapshot.GetSpan(sizeof(int)), Fence);
+            BinaryPrimitives.WriteInt32LittleEndian(snapshot.GetSpan(sizeof(int)), Mark);
             snapshot.Advance(sizeof(int));
             SnapshotRecords.Write(snapshot, new Item { StoreVersion = version });
         }

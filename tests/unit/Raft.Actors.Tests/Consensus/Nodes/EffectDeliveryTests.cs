@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
+using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Fixtures;
@@ -27,6 +28,21 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
         delivery.Tell(new DueEffects([], NextIn: null));
 
         ExpectMsg<TakeEffects>();
+    }
+
+    [Fact]
+    public void A_replica_that_follows_another_at_once_gets_a_delivery_when_the_former_one_has_stopped()
+    {
+        var supervisor = Sys.ActorOf(RaftNodeSupervisor.Vacant(new RaftSettings(Sys.Settings.Config), (_, _, _) => { }));
+        var effects = new DeliverEffects((_, _) => Task.CompletedTask);
+        supervisor.Tell(effects, TestActor);
+        var former = ExpectMsg<Status.Success>().Status;
+
+        supervisor.Tell(Vacate.Instance, TestActor);
+        supervisor.Tell(effects, TestActor);
+
+        ExpectMsg<Vacate>();
+        Assert.NotEqual(former, ExpectMsg<Status.Success>().Status);
     }
 
     [Fact]
@@ -104,7 +120,7 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
         var answer = ExpectMsg<EffectsHeld>();
         Assert.StartsWith("its leader is new", answer.Obstacle, StringComparison.Ordinal);
         Assert.InRange(answer.WaitMilliseconds, 300_000, 660_000);
-        Assert.Null(calls.Fenced);
+        Assert.Null(calls.CutOffAt);
     }
 
     private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)

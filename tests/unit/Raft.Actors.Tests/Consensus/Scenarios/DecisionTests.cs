@@ -83,7 +83,7 @@ public sealed class DecisionTests : DecidingScenario
     {
         var term = EstablishedLeader(term: 4);
 
-        N2.Sends(new Decided(new Term(term - 1), [new Outcome(Outcome.NoTicket, TextMachine.Bytes("late"), null, null)]));
+        N2.Sends(new Decided(new Term(term - 1), [new Resolution(Resolution.NoTicket, TextMachine.Bytes("late"), null, null)]));
 
         Assert.All(Log, entry => Assert.Equal(EntryKind.NoOp, entry.Kind));
     }

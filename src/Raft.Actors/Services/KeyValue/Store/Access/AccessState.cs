@@ -83,7 +83,7 @@ internal sealed class AccessState
     public void Restore(ref ReadOnlySequence<byte> snapshot, bool isOfService)
     {
         var rest = snapshot;
-        while (!StoreSnapshot.BeginsWithFence(rest) && SnapshotRecords.TryRead(AccessItem.Parser, ref rest, out var item)
+        while (!StoreSnapshot.BeginsWithMark(rest) && SnapshotRecords.TryRead(AccessItem.Parser, ref rest, out var item)
             && item is { Token: not null } or { Audit: not null })
         {
             snapshot = rest;

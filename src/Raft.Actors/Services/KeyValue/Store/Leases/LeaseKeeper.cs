@@ -45,7 +45,7 @@ internal sealed class LeaseKeeper
             else OnChanged(lease.Id);
         }
 
-        if (takesOver) Append(new LeaseCheckpoint { TakesOver = true });
+        if (takesOver) Append(new LeaseTimeRecord { TakesOver = true });
     }
 
     /// <summary>
@@ -117,7 +117,7 @@ internal sealed class LeaseKeeper
 
         while (IsDue(now)) Append(Settle(now));
         if (NextDue is not { } next) return null;
-        if (RecordingDue() <= now) Append(new LeaseCheckpoint());
+        if (RecordingDue() <= now) Append(new LeaseTimeRecord());
         return RecordingDue() is { } recording && recording < next ? recording : next;
     }
 
@@ -141,13 +141,13 @@ internal sealed class LeaseKeeper
         if (_closed == 0 && _distant.FirstEnd is null) return null;
         var recorded = Max(_ledSince, Max(_appendedAt, _leader.RecordedTime));
         var pause = Max(recorded - _ledSince, 2 * _leader.Limits.HeartbeatInterval);
-        return recorded + (pause < _leader.Limits.CheckpointInterval ? pause : _leader.Limits.CheckpointInterval);
+        return recorded + (pause < _leader.Limits.TimeRecordInterval ? pause : _leader.Limits.TimeRecordInterval);
     }
 
     /// <summary>Collects the leases that are due, as many as one entry should have.</summary>
-    private LeaseCheckpoint Settle(TimeSpan now)
+    private LeaseTimeRecord Settle(TimeSpan now)
     {
-        var checkpoint = new LeaseCheckpoint();
+        var record = new LeaseTimeRecord();
         var (room, keys) = (Math.Max(1, (_leader.Limits.MaxEntryBytes / MarkBytes) - 1), 0);
         for (; room > 0 && keys < KeyValueStore.MaxDeletedKeys && IsDue(now); room--)
         {
@@ -158,17 +158,17 @@ internal sealed class LeaseKeeper
             var renewedAt = Lease.Milliseconds(tracked.RenewedAt);
             var mark = new LeaseMark { Id = id, Revision = tracked.Lease.Revision, RenewedAt = renewedAt };
             var isOver = EndOf(tracked.Lease, tracked.RenewedAt) <= now;
-            (isOver ? checkpoint.Expired : checkpoint.Closed).Add(mark);
+            (isOver ? record.Expired : record.Closed).Add(mark);
             if (isOver) keys += 1 + _keys.CountOf(id);
         }
 
-        return checkpoint;
+        return record;
     }
 
-    private void Append(LeaseCheckpoint checkpoint)
+    private void Append(LeaseTimeRecord record)
     {
         _appendedAt = _leader.LogTime;
-        _leader.Append(new Command { Checkpoint = checkpoint }.ToByteArray());
+        _leader.Append(new Command { TimeRecord = record }.ToByteArray());
     }
 
     /// <summary>A renewal in memory may be newer than one in the log that is applied after it.</summary>
@@ -185,7 +185,7 @@ internal sealed class LeaseKeeper
         var due = EndOf(lease, renewedAt);
 
         // Otherwise the next leader would begin the whole time to live anew.
-        var silence = Max(lease.TimeToLive / 2, _leader.Limits.CheckpointInterval);
+        var silence = Max(lease.TimeToLive / 2, _leader.Limits.TimeRecordInterval);
         if (lease.IsOpen && silence < lease.TimeToLive) due = renewedAt + silence;
         _tracked[lease.Id] = new Tracked(lease, renewedAt, due);
         _timers.Add((due, lease.Id));

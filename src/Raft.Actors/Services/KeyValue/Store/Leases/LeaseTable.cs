@@ -121,17 +121,17 @@ internal sealed class LeaseTable(StateTables tables, KeySpace keys)
     /// Applies what a leader has found. This entry was made after its election, and so after every renewal that an earlier leader
     /// has acknowledged: inherited leases count from its time.
     /// </summary>
-    public StoreResult Checkpoint(CommandContext context, LeaseCheckpoint checkpoint)
+    public StoreResult RecordTime(CommandContext context, LeaseTimeRecord record)
     {
-        Lease[] inherited = checkpoint.TakesOver ? [.. InheritedIn(context.Term)] : [];
+        Lease[] inherited = record.TakesOver ? [.. InheritedIn(context.Term)] : [];
         foreach (var lease in inherited) Set(context, lease with { RenewedAt = context.Time, IsOpen = false });
-        foreach (var mark in checkpoint.Closed)
+        foreach (var mark in record.Closed)
         {
             var renewedAt = TimeSpan.FromMilliseconds(Math.Clamp(mark.RenewedAt, 0, Lease.Milliseconds(context.Time) + 1));
             if (Unchanged(mark) is { } lease) Set(context, lease with { RenewedAt = renewedAt, IsOpen = false });
         }
 
-        foreach (var mark in checkpoint.Expired)
+        foreach (var mark in record.Expired)
         {
             if (Unchanged(mark) is null) continue;
             End(context, mark.Id);
@@ -166,7 +166,7 @@ internal sealed class LeaseTable(StateTables tables, KeySpace keys)
 
     private Lease? FindGranted(long id) => Count > 0 ? _leases.Find(KeyOf(id)) : null;
 
-    /// <summary>A renewal may have entered the log before the checkpoint, although the leader had not applied it.</summary>
+    /// <summary>A renewal may have entered the log before the time record, although the leader had not applied it.</summary>
     private Lease? Unchanged(LeaseMark mark) => FindAny(mark.Id) is { } lease && lease.Revision == mark.Revision ? lease : null;
 
     private StoreResult Open(CommandContext context, Lease lease)

@@ -1,0 +1,67 @@
+using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>One attempt of a command, from its acceptance until it is answered or its entry is applied.</summary>
+internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand accepted) : IPendingCommand
+{
+    private const int HashDigits = 16;
+
+    public RelayedCommand Accepted => accepted;
+
+    public CommandOrigin? Origin => accepted.Proposal.Origin;
+
+    /// <summary>Stands for the bytes of a command with a key; default for others.</summary>
+    public CommandHash Hash { get; } =
+        accepted.Proposal.Origin is KeyedCommand ? CommandHash.Of(accepted.Proposal.Command.Span) : default;
+
+    /// <summary>The attempts with the same origin that arrived while this one was pending; null if there is none.</summary>
+    public List<PendingCommand>? Joined { get; set; }
+
+    /// <summary>Whether it was undecided at the last look for slow requests.</summary>
+    public bool IsSlow { get; set; }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Command => accepted.Proposal.Command;
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Metadata => accepted.Proposal.Metadata;
+
+    /// <inheritdoc/>
+    public string? Identity => Origin switch
+    {
+        SessionCommand origin => $"{term.Group}/{term.Cluster}/{origin.Session}/{origin.Sequence}",
+        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.ToBytes())[..HashDigits]}/{origin.Key}",
+        _ => null,
+    };
+
+    /// <inheritdoc/>
+    public bool HasKey => Origin is KeyedCommand;
+
+    /// <inheritdoc/>
+    public bool IsRepeated => accepted.Proposal.IsRepeated || accepted.Proposal.WasSent;
+
+    /// <summary>The client's own count omits the time on the wire, and its log time may be that of an earlier term.</summary>
+    public TimeSpan Age => TimeSpan.FromTicks(Math.Max(
+        accepted.Proposal.AgeMilliseconds * TimeSpan.TicksPerMillisecond, (term.LogTime - accepted.Proposal.NewsAt)?.Ticks ?? 0));
+
+    /// <inheritdoc/>
+    public TraceParent? Trace => accepted.Proposal.Trace;
+
+    /// <inheritdoc/>
+    public void Append(ReadOnlyMemory<byte> decision) => term.Append(
+        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Digest.Read(Hash.ToBytes()) } : Origin);
+
+    /// <inheritdoc/>
+    public void Pass() => term.Pass(this);
+
+    /// <inheritdoc/>
+    public void Overload() => term.Decline(this, new Overloaded(RequestId: 0));
+
+    /// <inheritdoc/>
+    public void Refuse(string why, byte[]? redirect) => term.Decline(this, new RequestRefused(RequestId: 0, why, redirect));
+
+    /// <inheritdoc/>
+    public void GiveUp(string why) => term.Decline(this, new OutcomeUnknown(RequestId: 0, why) { IsFinal = true });
+}

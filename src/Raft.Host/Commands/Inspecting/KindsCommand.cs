@@ -1,0 +1,82 @@
+using System.CommandLine;
+using System.Globalization;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.AspNetCore.Api;
+using Raft.Host.Client;
+using Raft.Host.Commands.Shared;
+using Raft.Host.Commands.Using;
+using Raft.Host.Rendering;
+using Raft.ReplicatedActors.Inspection;
+
+namespace Raft.Host.Commands.Inspecting;
+
+/// <summary><c>raft kinds</c>: shows the replicated actors of a service.</summary>
+internal static class KindsCommand
+{
+    private const string Path = "/api/kinds";
+
+    /// <summary>Creates the command.</summary>
+    public static Command Create()
+    {
+        var kind = TextOption.Argument("KIND", "List the actors of this kind, such as Account.");
+        var name = TextOption.Argument("NAME", "Show this actor: its state, its reminders and its last commands.");
+        var prefix = TextOption.Create("--prefix", "With KIND: list only actors whose names start with this text.");
+        var after = TextOption.Create(
+            "--after", "With KIND: continue a listing after this name, which the previous page printed.");
+        var limit = NumberOption.Create(
+            "--limit", "With KIND: maximum number of actors to show.", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
+        var consistency = KeyValueCommands.Consistency();
+        var command = new ClientCommand(
+            "kinds",
+            "Show the replicated actors of a service: all kinds with their calls and the busiest actors, the actors of one kind, "
+            + "or one actor. --node is the URL of the service's dashboard, such as http://localhost:5101/raft.",
+            "the response of /api/kinds")
+        {
+            kind, name, prefix, after, limit, consistency,
+        };
+        command.Does(
+            (call, cancellationToken) => (call.Parsed.GetValue(kind), call.Parsed.GetValue(name)) switch
+            {
+                (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
+                ({ } one, null) => ListAsync(
+                    call,
+                    $"{PathOf(one)}?partial=true&prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
+                    + $"&after={Uri.EscapeDataString(call.Parsed.GetValue(after)!)}"
+                    + $"&limit={call.Parsed.GetValue(limit).ToString(CultureInfo.InvariantCulture)}",
+                    cancellationToken),
+                ({ } one, { } actor) => FindAsync(
+                    call,
+                    $"{PathOf(one)}/actor?name={Uri.EscapeDataString(actor)}&consistency={call.Parsed.GetValue(consistency)}",
+                    cancellationToken),
+            },
+            "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
+            + "--node http://localhost:5101/raft; the service shows them if MapRaft has options.Actors.");
+        return command;
+    }
+
+    /// <summary>Fails after a partial list was printed, so that no script takes it for the whole one.</summary>
+    public static void RequireWhole(IReadOnlyList<string>? silentGroups)
+    {
+        if (silentGroups is null) return;
+        var names = Terminal.Printable(string.Join(", ", silentGroups));
+        throw new CommandFailedException($"the list is incomplete: there is no response from {names}.", ExitCode.NotNow);
+    }
+
+    private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
+    {
+        var page = await call.ShowAsync<ActorPageAnswer>(path, KindsText.Write, cancellationToken).ConfigureAwait(false);
+        if (!call.IsJson && page.Next is { } next)
+            await call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'")
+                .ConfigureAwait(false);
+        RequireWhole(page.SilentGroups);
+    }
+
+    private static async Task FindAsync(ClientCall call, string path, CancellationToken cancellationToken)
+    {
+        using var answer = await call.Api.ReadAsync(path, call.Error, cancellationToken).ConfigureAwait(false);
+        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        await call.PrintAsync(call.Api.Parse<ReplicatedActorAnswer>(text), text, KindsText.Write).ConfigureAwait(false);
+    }
+
+    private static string PathOf(string kind) => $"{Path}/{Uri.EscapeDataString(kind)}";
+}

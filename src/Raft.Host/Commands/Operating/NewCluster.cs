@@ -1,0 +1,58 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Configuration;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
+using Raft.Host.Client;
+using Raft.Host.Hosting;
+using Raft.Host.Rendering;
+using Raft.Programs.Configuration;
+
+namespace Raft.Host.Commands.Operating;
+
+/// <summary>The cluster with which <c>raft recover</c> or <c>raft restore</c> replaces an old one.</summary>
+/// <param name="folder">The data folder of its first voter.</param>
+/// <param name="groups">Its groups.</param>
+/// <param name="plan">Its id, its other members and its floor.</param>
+/// <param name="output">Receives what was done.</param>
+internal sealed class NewCluster(OfflineFolder folder, GroupJournal[] groups, ClusterRecovery plan, TextWriter output)
+{
+    private IReadOnlyList<NodeId> _setAside = [];
+
+    /// <summary>Describes a new cluster, for which the id in the nodes' settings stays valid.</summary>
+    /// <param name="floor">The operator's floor.</param>
+    /// <param name="variables">The variables of the node.</param>
+    /// <param name="former">The groups that it continues; none for a backup, whose cluster may still run elsewhere.</param>
+    /// <exception cref="CommandFailedException">The clock is wrong.</exception>
+    public static ClusterRecovery Plan(HistoryFloor floor, Variables variables, NodeStatus[] former)
+    {
+        if (new NewHistory(DateTimeOffset.UtcNow, floor).Problem is { } problem)
+            throw new CommandFailedException($"nothing was changed. {problem}");
+        var names = IdIn(variables, "RAFT_CLUSTER_ID") is { } configured
+            ? [configured]
+            : former.Select(group => group.ClusterId).Where(id => id.IsChosen());
+        return new(JournalImport.NewClusterId().Inheriting(names), []) { IndexFloor = floor.Index, TermFloor = floor.Term };
+    }
+
+    /// <summary>Returns the cluster id in a variable; null if it is not set.</summary>
+    public static ClusterId? IdIn(Variables variables, string name) =>
+        variables.Parse(name, text => ClusterId.Parse(text).Value) is { } id ? new ClusterId(id) : null;
+
+    /// <summary>Sets the journals of the old cluster aside. It comes first, so that there are never two clusters.</summary>
+    /// <param name="members">The members of the new cluster.</param>
+    /// <param name="kept">The node whose journals continue; null for none.</param>
+    public void SetOldJournalsAside(IReadOnlyList<NodeId> members, NodeId? kept)
+    {
+        _setAside = folder.Store.SetAside(groups, members, kept, plan.Cluster);
+        if (_setAside.Count > 0) RecoverText.WriteSetAside(output, _setAside, plan.Cluster);
+    }
+
+    /// <summary>Writes the result, and how to start the cluster.</summary>
+    /// <param name="leader">The result of <see cref="OfflineFolder.BeginAsync"/>.</param>
+    /// <param name="former">The members of the old cluster, as far as they are known.</param>
+    public void WriteDone(NodeStatus? leader, IEnumerable<NodeId> former)
+    {
+        NodeId[] elsewhere = [.. plan.Others.Union(former).Except([folder.Node, .. _setAside])];
+        var statement = elsewhere.Length == 0 ? null : folder.Store.SetAsideStatement(groups, elsewhere, plan.Cluster);
+        RecoverText.WriteDone(output, folder.Node, plan, leader, elsewhere, statement);
+    }
+}

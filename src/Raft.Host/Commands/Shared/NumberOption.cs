@@ -1,0 +1,18 @@
+using System.CommandLine;
+
+namespace Raft.Host.Commands.Shared;
+
+/// <summary>An option that accepts a whole number within bounds.</summary>
+internal static class NumberOption
+{
+    public static Option<int> Create(string name, string description, int standard, int min, int max) =>
+        new Option<int>(name) { Description = $"{description} From {min} to {max}.", DefaultValueFactory = _ => standard }
+            .Refusing(text => int.TryParse(text, out var n) && n >= min && n <= max
+                ? null
+                : $"{name} must be a whole number from {min} to {max}.");
+
+    /// <summary>Creates an option for a log index or a revision. Its value is positive, or null if it is not given.</summary>
+    public static Option<long?> Position(string name, string description) =>
+        new Option<long?>(name) { Description = description, HelpName = "N" }
+            .Refusing(text => long.TryParse(text, out var n) && n > 0 ? null : $"{name} must be a positive whole number.");
+}

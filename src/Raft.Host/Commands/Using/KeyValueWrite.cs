@@ -1,0 +1,158 @@
+using System.CommandLine;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Formatting;
+using Raft.Coordination;
+using Raft.Host.Client;
+using Raft.Host.Commands.Shared;
+using Raft.Host.Rendering;
+
+namespace Raft.Host.Commands.Using;
+
+/// <summary><c>raft kv put</c> and <c>raft kv delete</c>: write keys.</summary>
+internal static class KeyValueWrite
+{
+    private const string Json = "key, revision, index and term";
+
+    /// <summary>Creates <c>put</c>.</summary>
+    /// <param name="openInput">Opens the stream from which the value <c>-</c> is read.</param>
+    public static ClientCommand CreatePut(Func<Stream> openInput)
+    {
+        var key = KeyValueCommands.Key();
+        var value = TextOption.Argument(
+            "VALUE", "The value. - reads it from standard input. Write -- before a value such as -1.");
+        var file = FileOption.Create("--file", "Read the value from a file.");
+        var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
+        var ifAbsent = new Option<bool>("--if-absent") { Description = "Write only if the key does not exist." };
+        var lease = NumberOption.Position("--lease", "The lease with which the key ends.");
+        var timeToLive = DurationArgument.TimeToLive($"Delete the key after this time, {DurationArgument.Rule}.");
+        var command = new ClientCommand("put", "Set a key. Without --lease or --ttl it stays, also if it had either.", Json)
+        {
+            key, value, file, ifRevision, ifAbsent, lease, timeToLive, idempotencyKey,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(ifRevision) is not null && result.GetValue(ifAbsent))
+                result.AddError("--if-revision and --if-absent are mutually exclusive; use only one of them.");
+            if (result.GetResult(lease) is not null && result.GetResult(timeToLive) is not null)
+                result.AddError("Use either --lease or --ttl.");
+            var isTyped = result.GetResult(value) is { Tokens.Count: > 0 };
+            if (isTyped == result.GetResult(file) is not null)
+                result.AddError("Use either VALUE or --file PATH.");
+        });
+        command.Does(async (call, cancellationToken) =>
+        {
+            var (parsed, input) = (call.Parsed, new CommandInput("value", ApiLimits.MaxValueBytes, openInput));
+            var bytes = await input.ReadAsync(parsed.GetValue(value), parsed.GetValue(file), cancellationToken)
+                .ConfigureAwait(false);
+            var revision = parsed.GetValue(ifAbsent) ? 0 : parsed.GetValue(ifRevision);
+            var write = new Write(parsed.GetRequiredValue(key), bytes, revision, parsed.GetValue(idempotencyKey));
+            Task PutAsync(long id) => SendAsync(call, write with { Lease = id }, cancellationToken);
+            var put = parsed.GetValue(timeToLive) is { } time
+                ? SendAsync(call, write, time, cancellationToken)
+                : parsed.GetValue(lease) is { } given ? LeasedPut.WithLeaseAsync(call.Api, given, PutAsync, cancellationToken)
+                : PutAsync(0);
+            await put.ConfigureAwait(false);
+        });
+        return command;
+    }
+
+    /// <summary>Creates <c>delete</c>. <c>--prefix</c> precedes the text, as in <c>list</c>, or follows it.</summary>
+    public static ClientCommand CreateDelete()
+    {
+        var key = KeyValueCommands.Key();
+        key.Arity = ArgumentArity.ZeroOrOne;
+        var prefix = new Option<string?>("--prefix")
+        {
+            Description = "Delete all keys that start with this text, or with KEY, in one revision.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var limit = NumberOption.Position("--limit", "With --prefix, delete only the first keys, at most so many.");
+        var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
+        var command = new ClientCommand("delete", "Delete a key, or the keys with a prefix.", $"{Json}, or the number of keys,")
+        {
+            key, prefix, limit, ifRevision, idempotencyKey,
+        };
+        command.Validators.Add(result =>
+        {
+            var isPrefix = result.GetResult(prefix) is not null;
+            var texts = (result.GetResult(key)?.Tokens ?? []).Concat(result.GetResult(prefix)?.Tokens ?? []).ToArray();
+            if (!isPrefix && texts.Length == 0) result.AddError("raft kv delete needs the argument KEY.");
+            if (isPrefix && texts is not [{ Value.Length: > 0 }])
+                result.AddError("--prefix needs exactly one text, which must not be empty.");
+            if (result.GetResult(isPrefix ? ifRevision : limit) is { Option.Name: var other })
+                result.AddError($"{other} can't be used {(isPrefix ? "with" : "without")} --prefix.");
+        });
+        command.Does((call, cancellationToken) =>
+        {
+            var parsed = call.Parsed;
+            var (text, once) = (parsed.GetValue(key) ?? parsed.GetValue(prefix)!, parsed.GetValue(idempotencyKey));
+            var most = (int)Math.Min(parsed.GetValue(limit) ?? 0, int.MaxValue);
+            return parsed.GetResult(prefix) is null
+                ? SendAsync(call, new Write(text, Value: null, parsed.GetValue(ifRevision), once), cancellationToken)
+                : KeyValueTransaction.DeletePrefixAsync(call, text, most, once, cancellationToken);
+        });
+        return command;
+    }
+
+    private static Option<long?> IfRevision() =>
+        NumberOption.Position("--if-revision", "Write only if the key has this revision.");
+
+    /// <summary>Creates the option <c>--idempotency-key</c>.</summary>
+    public static Option<string?> IdempotencyKey()
+    {
+        var option = new Option<string?>("--idempotency-key")
+        {
+            Description = "An identifier for this write, such as a UUID. Repeating the write with the same identifier applies "
+                + "it only once.",
+            HelpName = "KEY",
+        };
+        return option.Refusing(Checks.Parses(Raft.Actors.Protocol.IdempotencyKey.Parse, "--idempotency-key is not valid. "));
+    }
+
+    private static async Task SendAsync(ClientCall call, Write write, TimeSpan timeToLive, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var put = KeyOperation.PutWithTimeToLive(write.Key, write.Value, timeToLive);
+            var done = await ExpiringPut.SendAsync(call, put, write.IfRevision, write.IdempotencyKey, cancellationToken)
+                .ConfigureAwait(false);
+            await PrintAsync(call, write, RaftJson.Text(done)).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (ExpiringPut.NeedsLease(e))
+        {
+            var once = ExpiringPut.KeyAfter(e, write.IdempotencyKey);
+            Task PutAsync(long id) => SendAsync(call, write with { Lease = id, IdempotencyKey = once }, cancellationToken);
+            await LeasedPut.WithNewLeaseAsync(call.Api, timeToLive, write.IdempotencyKey, PutAsync, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private static async Task SendAsync(ClientCall call, Write write, CancellationToken cancellationToken)
+    {
+        var path = KeyValueCommands.PathOf(write.Key) + (write.Lease == 0 ? "" : $"?lease={write.Lease}");
+        using var request = new HttpRequestMessage(write.Value is null ? HttpMethod.Delete : HttpMethod.Put, path);
+        if (write.Value is { } value) request.Content = new ByteArrayContent(value);
+        if (write.IfRevision == 0) request.Headers.Add("If-None-Match", "*");
+        else if (write.IfRevision is { } revision) request.Headers.Add("If-Match", $"\"{Readable.Number(revision)}\"");
+        if (write.IdempotencyKey is not null) request.Headers.Add(ApiNames.IdempotencyKeyHeader, write.IdempotencyKey);
+
+        using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        await PrintAsync(call, write, text).ConfigureAwait(false);
+    }
+
+    private static async Task PrintAsync(ClientCall call, Write write, string text)
+    {
+        var done = call.Api.Parse<WriteAnswer>(text);
+        await call.Out.WriteLineAsync(call.IsJson
+            ? text
+            : $"{Terminal.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
+                + $"index {done.Index}, term {done.Term}{(done.Lease == 0 ? "" : $", lease {done.Lease}")}")
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>A put, or without a value a deletion. The revision 0 stands for a key that does not exist.</summary>
+    private sealed record Write(string Key, byte[]? Value, long? IfRevision, string? IdempotencyKey, long Lease = 0);
+}

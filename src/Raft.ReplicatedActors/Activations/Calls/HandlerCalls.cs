@@ -1,0 +1,369 @@
+using System.Buffers;
+using System.IO.Hashing;
+using System.Text;
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>The calls of one asynchronous handler to other actors. Thread-safe.</summary>
+/// <param name="job">The handler's job.</param>
+internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
+{
+    /// <summary>The number of actors that can wait for each other in a row.</summary>
+    public const int MaxChain = 32;
+
+    /// <summary>The number of commands that one handler can await.</summary>
+    public const int MaxCommands = 10_000;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private volatile string? _obstacle;
+    private List<SentCall>? _sent;
+    private Dictionary<(string Key, string Type), int>? _counts;
+    private CallJournal? _journal;
+    private MessageOrder? _order;
+
+    /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
+    private List<string>? _awaiting;
+
+    public ActorCatalog Catalog => job.Catalog;
+
+    /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
+    public string? Obstacle => _obstacle;
+
+    /// <summary>Reads what is committed, also within a transaction.</summary>
+    private IActorClient Outside => job.Host.Calls() as IActorClient
+        ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
+
+    public Task<TResult> AskAsync<TActor, TResult>(
+        string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor =>
+        AwaitAsync<TActor, TResult>(name, command, key, consistency: null, cancellationToken);
+
+    public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => AwaitAsync<TActor, NoResult>(name, command, key, consistency: null, cancellationToken);
+
+    public Task<TAnswer> QueryAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor =>
+        AwaitAsync<TActor, TAnswer>(name, query, key: null, consistency, cancellationToken);
+
+    public Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.ReadAsync<TActor, TAnswer>(name, query, cancellationToken);
+
+    public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
+        string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.WatchAsync<TActor, TEvent>(name, after, Or(cancellationToken));
+
+    public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.GetPositionAsync<TActor>(name, after, cancellationToken);
+
+    public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.ListAsync<TActor>(prefix, after, Or(cancellationToken));
+
+    public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
+        throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");
+
+    public Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
+        CallAsync(call, key, consistency, keepsOrder: consistency is null, cancellationToken);
+
+    public Task<ActorWaits> GetWaitsAsync(string key) => job.Host.Calls().GetWaitsAsync(key);
+
+    /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
+    public IReadOnlyList<string> Awaiting()
+    {
+        lock (_lock) return [.. _awaiting?.Distinct() ?? []];
+    }
+
+    /// <summary>Returns what the next attempt must know of the commands of this one, which has ended.</summary>
+    public IReadOnlyList<AwaitedCall> Awaited()
+    {
+        lock (_lock) return [.. _journal?.All ?? job.Call.Awaited];
+    }
+
+    /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
+    public IReadOnlyList<SentCall> Close()
+    {
+        lock (_lock) return _sent is null ? [] : [.. _sent];
+    }
+
+    private async Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, bool keepsOrder, CancellationToken cancellationToken)
+    {
+        var isCommand = consistency is null;
+        Accept(call, isCommand);
+        var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
+        var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
+        Note(awaited, isBegun: true);
+        try
+        {
+            if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
+                await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
+            return job is ActorJob { Transaction: { } transaction } caller
+                ? Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
+                : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
+        }
+        catch (Exception e) when (job.IsEnded && !cancellationToken.IsCancellationRequested)
+        {
+            job.ReportLate($"Its call of {call.Type} has failed, and nobody waits for it: {e.Message}");
+            throw;
+        }
+        finally
+        {
+            Note(awaited, isBegun: false);
+        }
+    }
+
+    private MessageOrder OrderOf(ActorJob sender) => LazyInitializer.EnsureInitialized(ref _order, () => new MessageOrder(
+        sender,
+        message => CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None),
+        async time =>
+        {
+            _obstacle = "Its call waited for earlier messages to the same actor.";
+            await PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
+            RequireOpen();
+        }));
+
+    private void Note(string? awaited, bool isBegun)
+    {
+        if (awaited is null) return;
+        lock (_lock)
+        {
+            if (isBegun) (_awaiting ??= []).Add(awaited);
+            else _awaiting!.Remove(awaited);
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> SendOutsideAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+    {
+        var isCommand = consistency is null;
+        using var linked = cancellationToken.CanBeCanceled
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, job.CancellationToken)
+            : null;
+        var stop = linked?.Token ?? job.CancellationToken;
+        var hold = job.Host.Hold;
+        while (isCommand && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
+        RequireOpen();
+        try
+        {
+            return await (job is ActorJob command
+                ? SendUntilAnsweredAsync(command, call, key, consistency, stop)
+                : job.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
+        }
+        finally
+        {
+            if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
+                await WaitForHoldAsync(frozen).ConfigureAwait(true);
+        }
+    }
+
+    private static Exception Refusal(string why) => Outcomes.CallRefused(why).ToException();
+
+    /// <summary>What has no end of its own ends with the handler's time.</summary>
+    private CancellationToken Or(CancellationToken given) => given.CanBeCanceled ? given : job.CancellationToken;
+
+    private Task<ReadOnlyMemory<byte>> SendAsync<TActor>(
+        string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
+    {
+        var kind = job.Catalog.KindOf(Callee<TActor>.Type);
+        var call = kind.CallOf(job.Catalog.Codec, name, message);
+        job.Catalog.Shapes.AddText(job.Catalog.Shapes.AddId(call));
+        return job.Host.Filters is { IsEmpty: false } filters
+            ? this.CallThroughAsync(filters, kind.Describe(name, message), call, key, consistency, stop)
+            : CallAsync(call.InRequest(), key, consistency, stop);
+    }
+
+    private async Task<T> AwaitAsync<TActor, T>(
+        string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
+    {
+        try
+        {
+            var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
+            return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
+        }
+        catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
+        {
+            throw own;
+        }
+    }
+
+    /// <summary>A query outside a transaction reads committed state and waits for no handler, so it closes no cycle.</summary>
+    private void Accept(Call call, bool isCommand)
+    {
+        RequireOpen();
+
+        // The ids of a handler's calls count them, and the run on a new leader may have an activation that the first one lacked.
+        if (isCommand && job.IsActivating)
+            throw new ActorDefinitionException(
+                $"{job.Call.Kind}.OnActivateAsync can't await the command {call.Type}: make it [ReadOnly] or [OneWay].");
+        if (isCommand && job.IsQuery)
+            throw new ActorDefinitionException($"{job.Call.Kind}.{job.Handler.Signature} is a query and can't send commands.");
+        call.Chain.Add(job.Call.Chain);
+        call.Chain.Add(job.Key);
+        if (isCommand) call.Version = job.Version;
+        var key = ActorKey.Of(call.Kind, call.Name);
+        if ((isCommand || job is ActorJob { Transaction: not null }) && call.Chain.Contains(key))
+            throw WaitCycles.Refusal([.. call.Chain, key]).ToException();
+        if (call.Chain.Count >= MaxChain)
+            throw Refusal(
+                $"More than {MaxChain} actors would wait in a row: "
+                + $"{string.Join(" → ", call.Chain.Take(4))} → … → {key}.");
+    }
+
+    private void RequireOpen()
+    {
+        if (!job.IsEnded) return;
+        var why = $"The handler of {job.Call.Type} has ended, so it can't call actors.";
+        job.ReportLate(why);
+        throw new OperationCanceledException(why);
+    }
+
+    private Task<Outcome> JoinAsync(ActorJob caller, Transaction transaction, Call call, bool isCommand)
+    {
+        var affinity = job.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
+        if (affinity != transaction.Key)
+            throw Refusal(
+                $"A transaction of the affinity key '{transaction.Key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "
+                + (affinity is null ? "has none" : $"has the key '{affinity}'")
+                + ": use Tell, which is sent after the commit.");
+        if (!transaction.TryCount())
+            throw Refusal($"A transaction can make at most {Transaction.MaxCalls} calls.");
+        if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
+        var answer = new TaskCompletionSource<Outcome>();
+        job.Scheduler.Turns.Post(() => caller.Sequencer.Join(caller, call, isCommand, answer));
+        return answer.Task;
+    }
+
+    /// <summary>
+    /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend an
+    /// attempt of the message or reminder that drove it. The receiver recognises a command by its id or its key.
+    /// </summary>
+    private async Task<ReadOnlyMemory<byte>> SendUntilAnsweredAsync(
+        ActorJob caller, Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
+    {
+        var (number, noted) = consistency is null && key is null ? Register(caller, call) : default;
+        if (noted is { Outcome.IsEmpty: false }) return Outcomes.ResultOf(noted.Outcome.Memory);
+        for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
+        {
+            try
+            {
+                stop.ThrowIfCancellationRequested();
+                var result = await job.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
+                OnAnswered(number, noted, Outcomes.Done(result));
+                return result;
+            }
+            catch (Exception e) when (Outcomes.Of(e) is { } outcome)
+            {
+                OnAnswered(number, noted, outcome);
+                throw;
+            }
+            catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
+            {
+                // An earlier attempt may be on its way now, so the receiver must not forget the command.
+                if (e is not (OverloadedException or NoSpaceException)) number = null;
+                _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
+            }
+
+            await PauseAsync(pause, stop).ConfigureAwait(true);
+            RequireOpen();
+        }
+    }
+
+    private async Task WaitForHoldAsync(Task over)
+    {
+        var endPause = job.Host.Runner.BeginPause();
+        await over.ConfigureAwait(true);
+        endPause();
+    }
+
+    private async Task PauseAsync(TimeSpan time, CancellationToken stop)
+    {
+        var (over, turns, runner) = (new TaskCompletionSource(), job.Scheduler.Turns, job.Host.Runner);
+        var endPause = runner.BeginPause();
+        turns.Post(() => turns.Schedule(time, () => runner.Resume(() => over.TrySetResult())));
+        try
+        {
+            using (stop.Register(() => over.TrySetCanceled(stop))) await over.Task.ConfigureAwait(true);
+        }
+        finally
+        {
+            endPause();
+        }
+    }
+
+    /// <summary>
+    /// The id counts the calls of each type to each actor separately, because concurrent calls may begin in another order when
+    /// the handler runs again. The content is no part of it: it may have a new Guid or date. The type counts by its short name,
+    /// the only one that is the same in every release, and whatever other handlers the receiver has.
+    /// </summary>
+    /// <returns>The number of the command, and its entry in the journal if the handler has one.</returns>
+    private (int? Number, AwaitedCall? Noted) Register(ActorJob caller, Call call)
+    {
+        var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Catalog.SlotOf(call.Kind, call.Name));
+        var type = job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
+        call.CallerSlot = caller.Slot;
+        lock (_lock)
+        {
+            RequireOpen();
+            (_sent, _counts) = (_sent ?? [], _counts ?? []);
+            if (_sent.Count == MaxCommands)
+                throw Refusal($"A handler can await at most {MaxCommands} commands: use Tell for more.");
+            var count = _counts[(key, type)] = _counts.GetValueOrDefault((key, type)) + 1;
+            var position = $"{count} {job.Key.Length} {key.Length} {type.Length} {job.Key}{key}{type}";
+            call.CallId = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + caller.Identity)));
+            var noted = caller.MayBeRetried ? Journal(call, position) : null;
+            if (noted is { Outcome.IsEmpty: false }) return (null, noted);
+            var id = ReceivedMessages.IdOf(call.CallId);
+            call.IsRepeated = job.IsRepeated;
+            call.Caller = new Caller { Source = caller.Sequencer.Source, Term = caller.Sequencer.Term.Value };
+            _sent.Add(new SentCall(id, slot, call.Kind, call.Name, IsAnswered: false));
+            return (_sent.Count - 1, noted);
+        }
+    }
+
+    private AwaitedCall Journal(Call call, string position)
+    {
+        _journal ??= new CallJournal(job.Call.Awaited);
+        var noted = _journal.Begin(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position)), call.CallId);
+        if (noted.Id != call.CallId) call.FirstCallId = call.CallId;
+        (call.CallId, call.IsRetried) = (noted.Id, true);
+        call.Awaited.Add(noted.Awaited.Select(inner => inner.Clone()));
+        return noted;
+    }
+
+    /// <summary>An answer after the job's end is not in the journal that is kept, so it must not be released either.</summary>
+    private void OnAnswered(int? number, AwaitedCall? noted, Outcome outcome)
+    {
+        lock (_lock)
+        {
+            if (job.IsEnded) return;
+            var isNeeded = noted is not null && !_journal!.End(noted, outcome);
+            if (number is { } at) _sent![at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
+        }
+    }
+}
+
+/// <summary>A command that a handler has sent.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Slot">The receiver's slot.</param>
+/// <param name="Kind">The receiver's kind.</param>
+/// <param name="Name">The receiver's name.</param>
+/// <param name="IsAnswered">Whether it was answered, and no other attempt is on its way.</param>
+internal readonly record struct SentCall(Guid Id, int Slot, string Kind, string Name, bool IsAnswered)
+{
+    /// <summary>Whether another attempt of the handler would have to get the answer from the receiver again.</summary>
+    public bool IsNeeded { get; init; }
+}

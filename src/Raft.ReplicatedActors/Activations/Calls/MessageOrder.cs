@@ -1,0 +1,82 @@
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// Keeps a handler's awaited commands behind its actor's messages to the same receiver. Those of earlier commands are in the
+/// outbox, and the command waits for them. The handler's own one-way calls would leave only with its commit, so they are sent
+/// now, as awaited commands. Thread-safe.
+/// </summary>
+/// <param name="job">The handler's job.</param>
+/// <param name="send">Sends a command without this order.</param>
+/// <param name="pause">Waits.</param>
+internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<TimeSpan, Task> pause)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Task> _turns = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a command of a handler may have to wait. Most don't, and then need no such object.</summary>
+    public static bool IsNeeded(ActorJob job, string receiver) =>
+        job.Sequencer.Outbox.HasMessages(job.Key, receiver) || job.Recorded is { Count: > 0 };
+
+    /// <summary>Ends when a command to an actor can be sent.</summary>
+    /// <param name="receiver">The key of that actor.</param>
+    public async Task WaitAsync(string receiver)
+    {
+        WrittenAction[] earlier = [.. job.Recorded?.Copy().Cast<WrittenAction>().Where(one => IsFor(one, receiver)) ?? []];
+        var (turn, previous) = (new TaskCompletionSource(), Task.CompletedTask);
+        lock (_lock) (previous, _turns[receiver]) = (_turns.GetValueOrDefault(receiver) ?? previous, turn.Task);
+        try
+        {
+            await previous.ConfigureAwait(true);
+
+            // The delivery may be waiting for an actor that the transaction holds.
+            if (job.Transaction is not null && job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
+            await AwaitOutboxAsync(receiver).ConfigureAwait(true);
+            foreach (var message in earlier.Take(Array.FindLastIndex(earlier, one => one.IsOneWayCall) + 1))
+                await SendAsync(message, receiver).ConfigureAwait(true);
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+    }
+
+    /// <summary>Events don't count, or another actor could break a handler by subscribing.</summary>
+    private static bool IsFor(WrittenAction action, string receiver) =>
+        action.Action is TellActor && ActorKey.Of(action.Effect!.Call.Kind, action.Effect.Call.Name) == receiver;
+
+    private async Task AwaitOutboxAsync(string receiver)
+    {
+        if (!job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
+        using var waiting = job.Host.Hold.AwaitEffects(job);
+        for (var time = FirstPause; job.Sequencer.Outbox.HasMessages(job.Key, receiver); time = time < MaxPause ? 2 * time : time)
+            await pause(time).ConfigureAwait(true);
+    }
+
+    /// <summary>A message whose handler fails stays with its sender, and the command that was to follow it fails.</summary>
+    private async Task SendAsync(WrittenAction message, string receiver)
+    {
+        if (!message.IsOneWayCall)
+            throw new ActorDefinitionException(
+                $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
+                + "what Tell sends to the same actor after the commit. Await the command first.");
+        if (message.IsSent || !job.Recorded!.TryMark(message, isSent: true)) return;
+        var call = message.Effect!.Call.Clone();
+        job.Catalog.Shapes.AddText(call);
+        try
+        {
+            await send(call).ConfigureAwait(true);
+        }
+        catch (Exception e) when (Outcomes.Of(e) is { } outcome)
+        {
+            if (outcome.IsFinal()) job.Scheduler.LogLost(call, e.Message);
+            else job.Recorded.TryMark(message, isSent: false);
+            if (!outcome.IsFinal()) throw;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// The handler of a command and the handlers that it calls, which become one decision. It has each of their actors to itself
+/// until it ends, and starts from their committed states. Used on the turn.
+/// </summary>
+/// <param name="root">The command's job.</param>
+/// <param name="key">The affinity key.</param>
+internal sealed class Transaction(ActorJob root, string key)
+{
+    /// <summary>The number of calls in one transaction.</summary>
+    public const int MaxCalls = 1000;
+
+    public const string Ended = "The transaction has ended.";
+
+    private readonly HashSet<Activation> _changed = [];
+    private int _calls;
+    private int _unanswered;
+    private long _bytes;
+
+    /// <summary>Why the transaction can't commit, whatever its handler does.</summary>
+    private string? _failure;
+
+    public ActorJob Root => root;
+
+    public string Key => key;
+
+    public bool IsOver { get; private set; }
+
+    public List<Activation> Held { get; } = [];
+
+    /// <summary>The changes of the calls; none if the transaction has failed.</summary>
+    public List<ActorChange> Changes { get; } = [];
+
+    /// <summary>The calls that have started or stopped timers; none if the transaction has failed.</summary>
+    public List<ActorJob> TimerJobs { get; } = [];
+
+    /// <summary>Counts a call. Thread-safe.</summary>
+    /// <returns>False if there are too many.</returns>
+    public bool TryCount() => Interlocked.Increment(ref _calls) <= MaxCalls;
+
+    public void Hold(Activation activation)
+    {
+        activation.Holder = this;
+        Held.Add(activation);
+    }
+
+    public void OnCalled() => _unanswered++;
+
+    /// <summary>Takes the change of a call.</summary>
+    /// <returns>The answer for its caller.</returns>
+    public Outcome OnAnswered(ActorJob job)
+    {
+        if (IsOver) return Outcomes.Failed(Ended);
+        _unanswered--;
+        var caller = job.Inner!.Value.Caller;
+        if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result)
+        {
+            // Its caller may catch that, but then half of the command would remain.
+            if (job.HasInnerChanges)
+                _failure ??= $"{job.Key} did not complete {job.Call.Type} after it had changed other actors, so the transaction "
+                    + $"has no effect: {job.Outcome.Refused}{job.Outcome.Failed}";
+            return job.Outcome;
+        }
+
+        if (job.IsQuery) return job.Outcome;
+        if (caller.Activation.Running != caller) _failure ??= NotAwaited(caller);
+        caller.HasInnerChanges = true;
+        job.Change.Follows = !_changed.Add(job.Activation);
+        job.Activation.IsSpoiled |= job.Change.IsDeleted;
+        Changes.Add(job.Change);
+        if (job.ChangesTimers) TimerJobs.Add(job);
+        _bytes += job.Change.CalculateSize();
+        if (_bytes > Decisions.Changes.MaxBytes) _failure ??= Decisions.Changes.TooLarge(root).Message;
+        return job.Outcome;
+    }
+
+    /// <summary>The command's handler has ended. All actors wait for the decision, and go on from what is committed.</summary>
+    public void End(ActorJob job)
+    {
+        IsOver = true;
+        if (_unanswered > 0) _failure ??= NotAwaited(job);
+        var isDone = job.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
+        if (isDone && _failure is not null)
+        {
+            job.Conclude(Outcomes.Failed(_failure), isHandled: true);
+            job.Activation.IsSpoiled = true;
+            isDone = false;
+        }
+
+        if (!isDone) Changes.Clear();
+        if (!isDone) TimerJobs.Clear();
+        foreach (var held in Held)
+        {
+            (held.Holder, held.MustSettle) = (null, true);
+            held.Unsettled++;
+            held.IsSpoiled |= !isDone && _changed.Contains(held);
+            held.Running?.Abandon(Ended);
+        }
+    }
+
+    private static string NotAwaited(ActorJob job) =>
+        $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";
+}
+
+/// <summary>Lets the transactions of an affinity key run one at a time, so that none waits for the actors of another.</summary>
+internal sealed class TransactionLocks
+{
+    private readonly Dictionary<string, Queue<Transaction>> _ofKey = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a job need not wait for a transaction. One that begins a transaction queues up.</summary>
+    public bool MayStart(ActorJob job)
+    {
+        if (job.Inner is not null || !job.HasHandler || !job.Handler.IsTransaction) return true;
+        if (job.Transaction is null)
+        {
+            job.Transaction = new Transaction(job, job.Kind.AffinityKeyOf(job.Call.Name)!);
+            if (!_ofKey.TryGetValue(job.Transaction.Key, out var queue)) _ofKey[job.Transaction.Key] = queue = new();
+            queue.Enqueue(job.Transaction);
+        }
+
+        return _ofKey[job.Transaction.Key].Peek() == job.Transaction;
+    }
+
+    /// <summary>Returns the transaction that keeps a job from beginning its own; null if there is none.</summary>
+    public Transaction? Before(ActorJob job) =>
+        job.Transaction is { } own && _ofKey[own.Key].Peek() is var first && first != own ? first : null;
+
+    /// <summary>A transaction that has not begun never will.</summary>
+    public void Withdraw(Transaction transaction) =>
+        _ofKey[transaction.Key] = new Queue<Transaction>(_ofKey[transaction.Key].Where(other => other != transaction));
+
+    /// <summary>The actors of a transaction's affinity key have left the group.</summary>
+    public void Forget(Transaction transaction) => _ofKey.Remove(transaction.Key);
+
+    /// <summary>A transaction has ended.</summary>
+    /// <returns>The job that may start now; null if none waits.</returns>
+    public ActorJob? Release(Transaction transaction)
+    {
+        var queue = _ofKey[transaction.Key];
+        queue.Dequeue();
+        if (queue.TryPeek(out var next)) return next.Root;
+        _ofKey.Remove(transaction.Key);
+        return null;
+    }
+}

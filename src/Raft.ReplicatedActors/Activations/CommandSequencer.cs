@@ -1,0 +1,348 @@
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reminders;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// Runs the commands of a group during one term of its leader: one at a time for each actor, on the state that its previous
+/// decisions will give it. Nothing of it outlasts the term. Used on the turn.
+/// </summary>
+internal sealed class CommandSequencer
+{
+    /// <summary>The number of commands that can wait for one actor, except in a burst.</summary>
+    public const int MaxWaiting = 1024;
+
+    private readonly HandlerScheduler _scheduler;
+    private readonly ActorStore _store;
+    private readonly IDecidingLeader _leader;
+    private readonly ActivationTable _activations;
+    private readonly DecisionWriter _writer;
+    private readonly TransactionLocks _locks = new();
+    private readonly ReminderClock _reminders;
+    private readonly MessageKeeper _keeper;
+    private readonly Screening _screening;
+    private readonly UnsettledJobs _unsettled = new();
+    private readonly JobPicker _picker;
+    private readonly Func<bool> _areSlotsRepaired;
+    private long _jobs;
+    private bool _isOver;
+
+    public CommandSequencer(
+        HandlerScheduler scheduler, ActorStore store, Func<bool> areSlotsRepaired, IDecidingLeader leader, int maxIdle)
+    {
+        (_scheduler, _store, _areSlotsRepaired, _leader) = (scheduler, store, areSlotsRepaired, leader);
+        (Term, Source) = (leader.Term, $"{scheduler.Host.Group}@{leader.Cluster}");
+        _activations = new ActivationTable(scheduler, maxIdle);
+        _writer = new DecisionWriter(store, leader);
+        CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
+        Outbox = new OutboxLimits(leader);
+        Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
+        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
+        _screening = new Screening(store, scheduler.Catalog, _keeper);
+        _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
+        _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
+        _reminders.Begin();
+    }
+
+    public Term Term { get; }
+
+    /// <summary>Names the group to the actors that its handlers call.</summary>
+    public string Source { get; }
+
+    public CrashLoopGuard CrashLoopGuard { get; }
+
+    public WaitCycles Cycles { get; }
+
+    public OutboxLimits Outbox { get; }
+
+    /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
+    public long Date { get; private set; }
+
+    /// <summary>Whether the group exceeds its quota. Ticks and reminders with a date pass no other check of that.</summary>
+    public bool IsFull => _leader.MaxStateBytes > 0 && _store.Bytes > _leader.MaxStateBytes;
+
+    /// <inheritdoc cref="ActorStore.IsUpgraded"/>
+    public bool IsUpgraded => _store.IsUpgraded;
+
+    /// <summary>Thread-safe.</summary>
+    public bool RecordsShapes => _store.Format >= Formats.Inboxes;
+
+    public ActivationTable Activations => _activations;
+
+    /// <summary>Whether the group can trust its slots after a recovery.</summary>
+    public bool AreSlotsRepaired => _areSlotsRepaired();
+
+    /// <summary>Says whether the slot of a message is leaving; null while none is.</summary>
+    public Func<Call, bool>? IsLeaving { get; set; }
+
+    public long NextNumber() => ++_jobs;
+
+    /// <summary>Appends a decision that no handler has made.</summary>
+    public void Append(Decision decision)
+    {
+        (decision.Term, decision.Number) = (Term.Value, NextNumber());
+        _writer.Append(decision, command: null);
+    }
+
+    /// <summary>Returns the keys of the actors whose deletion is appended but not applied.</summary>
+    public HashSet<string> Deleting() => _unsettled.Deleting();
+
+    /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>
+    public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, _scheduler.Turns.UtcNow.UtcTicks), TimeSpan.Zero);
+
+    /// <summary>Queues a command for its actor.</summary>
+    /// <param name="call">The command.</param>
+    /// <param name="command">Gets the decision; null if nobody waits for it.</param>
+    /// <param name="dated">The reminder with a date that brings the command.</param>
+    /// <param name="timer">The timer that brings it.</param>
+    /// <param name="retried">The message of an inbox that brings it.</param>
+    /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
+    public ActorJob? Submit(
+        Call call,
+        IPendingCommand? command,
+        DatedReminder? dated = null,
+        ActivationTimer? timer = null,
+        InboxMessage? retried = null)
+    {
+        if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true) return null;
+        var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
+        var found = timer?.Handler is { } own
+            ? (_scheduler.Catalog.Find(call.Kind)!, own)
+            : _scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
+        var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
+        if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
+        var job = new ActorJob(this, _scheduler, activation, call, found)
+        {
+            Command = command,
+            Dated = dated,
+            Timer = timer,
+            Retried = retried,
+            IsRepeated = command is { IsRepeated: true } || CrashLoopGuard.MayBeRepeated(call, dated, retried),
+            Version = _store.Version,
+            UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
+        };
+        CrashLoopGuard.OnQueued(job);
+        _scheduler.Host.Hold.OnQueued(job);
+        activation.Waiting.Add(job);
+        Pump(activation);
+        if (call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
+        return job;
+    }
+
+    /// <summary>Queues a call that a handler makes within a transaction.</summary>
+    public void Join(ActorJob caller, Call call, bool isCommand, TaskCompletionSource<Outcome> answer)
+    {
+        var transaction = caller.Transaction!;
+        var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
+        if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
+        {
+            _scheduler.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
+            return;
+        }
+
+        var found = _scheduler.Catalog.FindHandler(call, isCommand, caller.Version);
+        var job = new ActorJob(this, _scheduler, activation, call, found)
+        {
+            Inner = (answer, caller),
+            Transaction = transaction,
+            IsRepeated = caller.IsRepeated,
+            AttemptId = caller.AttemptId,
+            Version = caller.Version,
+        };
+        transaction.OnCalled();
+        (activation.Joining ??= new Queue<ActorJob>()).Enqueue(job);
+        Pump(activation);
+    }
+
+    /// <summary>Refuses a job in the queue of a busy actor. That changes nothing, so it need not wait its turn.</summary>
+    public void RefuseOutOfTurn(ActorJob job, Outcome refusal)
+    {
+        if (job.Activation.Running is { Follower: not null } || (job.Transaction is not null && _locks.Before(job) is null))
+            return;
+        job.Activation.Waiting.Remove(job);
+        if (job.Transaction is { } transaction) _locks.Withdraw(transaction);
+        job.Transaction = null;
+        job.Give(_store.Actors.Find(job.Key), instance: null);
+        job.Conclude(refusal, isHandled: false);
+        Append(job);
+        Pump(job.Activation);
+    }
+
+    /// <summary>A job that was started has ended.</summary>
+    public void OnEnded(ActorJob job)
+    {
+        _scheduler.OnEnded(job);
+        var activation = job.Activation;
+        if (_isOver || activation.IsEvicted)
+        {
+            _scheduler.End(job.Kept);
+            if (job.Inner is { } inner) _scheduler.Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
+            return;
+        }
+
+        activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
+        if (activation.Running is { } follower) _scheduler.Watch(follower);
+        else activation.Instance = job.Kept;
+        Finish(job);
+        Pump(activation);
+    }
+
+    /// <summary>A decision of this term has reached the state machine, or never will.</summary>
+    /// <param name="number">Its number.</param>
+    /// <param name="isApplied">Whether it has taken effect.</param>
+    public void OnSettled(long number, bool isApplied)
+    {
+        if (_unsettled.Take(number) is not { } job) return;
+        _reminders.OnSettled(job, isApplied);
+        _scheduler.Host.Hold.Leave(job);
+        if (!isApplied) _writer.OnLost(job);
+        if (isApplied) ActivationTimer.OnApplied(job);
+        if (isApplied && job.Change.Inbox?.Kept is { } kept) _scheduler.Host.OnKept(job.Call, kept);
+        var isSound = isApplied || job.IsIgnored;
+        if (job.Transaction is null) Settle(job.Activation, isSound);
+        else job.Transaction.Held.ForEach(held => Settle(held, isSound));
+    }
+
+    /// <summary>The term is over: nothing that was not applied counts.</summary>
+    public void End()
+    {
+        _isOver = true;
+        _reminders.End();
+        Cycles.End();
+        ActorJob[] running = [.. _activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
+        foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
+        CrashLoopGuard.End(running);
+        _activations.Clear();
+    }
+
+    /// <summary>An actor leaves the group. Its decisions that are appended count, and nothing else.</summary>
+    /// <returns>The jobs that have got no decision.</returns>
+    public List<ActorJob> Evict(Activation activation)
+    {
+        var jobs = activation.Evict();
+        foreach (var job in jobs)
+        {
+            if (job.Transaction is { } transaction) _locks.Forget(transaction);
+            _reminders.OnSettled(job, isApplied: false);
+            _scheduler.Host.Hold.Leave(job);
+        }
+
+        _activations.Remove(activation);
+        return jobs;
+    }
+
+    /// <summary>An entry that is no decision has changed inboxes.</summary>
+    public void OnInboxesChanged() => _reminders.Begin();
+
+    /// <summary>Actors have arrived, with their reminders and the date that they have seen.</summary>
+    public void OnArrived()
+    {
+        Date = Math.Max(Date, _store.DateAt(_scheduler.Turns.UtcNow).UtcTicks);
+        _reminders.Begin();
+    }
+
+    /// <summary>An actor without jobs may have been removed meanwhile.</summary>
+    private void Wake(Activation activation)
+    {
+        if (!_isOver && activation.Waiting.Count > 0) Pump(activation);
+    }
+
+    private void Settle(Activation activation, bool isApplied)
+    {
+        if (--activation.Unsettled == 0) activation.ChangesTimers = false;
+        if (!isApplied) activation.MustSettle = activation.IsSpoiled = true;
+        if (!activation.IsEvicted) Pump(activation);
+    }
+
+    /// <summary>Starts the actor's next job if it can start, after answering those that need no handler.</summary>
+    private void Pump(Activation activation)
+    {
+        while (activation.Running is null && _picker.Next(activation) is { } job)
+        {
+            job.Give(activation.Tentative, instance: null);
+            if (!_screening.IsAnswered(job))
+            {
+                Start(job);
+                return;
+            }
+
+            Finish(job);
+        }
+
+        if (!activation.IsIdle) return;
+        _scheduler.DropIfSpoiled(activation);
+        _activations.Rest(activation);
+    }
+
+    private void Start(ActorJob job)
+    {
+        var activation = job.Activation;
+        job.Give(activation.Tentative, activation.Instance);
+        (activation.Running, activation.Instance) = (job, null);
+        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
+        if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
+        else if (job.Inner is null) job.AddFollowers();
+        _scheduler.Start(job);
+    }
+
+    /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
+    private void Finish(ActorJob job)
+    {
+        var transaction = job.Transaction;
+        job.Timer?.Await(job.Outcome.HasFailed);
+        if (job.IsIdleTick)
+        {
+            ActivationTimer.OnApplied(job);
+            _scheduler.Host.Hold.Leave(job);
+            return;
+        }
+
+        if (job.Inner is { } inner)
+        {
+            job.Activation.Tentative = job.After;
+            job.Activation.IsSpoiled |= transaction!.IsOver;
+            _scheduler.Answer(inner.Answer, transaction.OnAnswered(job));
+            return;
+        }
+
+        transaction?.End(job);
+        if (job.MayBeRetried && !job.Outcome.IsFinal()) _writer.OnLost(job);
+        if (_keeper.Review(job) is { } why)
+        {
+            GiveUp(job, why);
+        }
+        else
+        {
+            job.Activation.Tentative = job.After;
+            Append(job);
+        }
+
+        if (transaction is not null && _locks.Release(transaction) is { } next) Pump(next.Activation);
+    }
+
+    private void Append(ActorJob job)
+    {
+        var activation = job.Activation;
+        _unsettled.Add(job);
+        if (job.Transaction is null) activation.Unsettled++;
+        var isLarge = _writer.Append(job);
+        activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
+        activation.IsSpoiled |= job.Change.IsDeleted;
+        activation.ChangesTimers |= job.ChangesTimers;
+    }
+
+    /// <summary>A message or reminder gets no decision, so it comes again after a pause.</summary>
+    private void GiveUp(ActorJob job, string why)
+    {
+        _scheduler.Host.Hold.Leave(job);
+        job.Command?.GiveUp(why);
+        _reminders.OnSettled(job, isApplied: false);
+        foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);
+    }
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Requests;
+
+namespace Raft.ReplicatedActors.Activations.Handlers;
+
+/// <summary>What flows with the code of a handler: its job, its request context and its span.</summary>
+internal static class HandlerAmbience
+{
+    private const string SpanName = "raft.actor.handle";
+
+    /// <summary>Whether a handler needs it, or hooks around it. Any other one is spared the cost.</summary>
+    public static bool IsNeededBy(HandlerJob job) =>
+        job.Catalog.HasInterfaces || !job.Call.Request.IsEmpty || job.Call.Link.Length > 0
+        || job.Kind.Factory.Hooks is { HasActivation: true } or { HasDeactivation: true };
+
+    /// <summary>A handler starts. This lasts until the calling asynchronous method ends.</summary>
+    /// <returns>Its span; null if it is not traced.</returns>
+    public static Activity? Enter(HandlerJob job, TraceParent? caller)
+    {
+        var call = job.Call;
+        RunningHandler.Current = job;
+        RequestContext.Exchange(RequestValues.Parse(call.Request));
+        Activity.Current = Spans.Start(SpanName, ActivityKind.Server, Spans.Context(caller))
+            ?? (call.Link.Length > 0 ? Spans.StartLinked(SpanName, Spans.Context(new TraceParent(call.Link))) : null);
+        return Activity.Current?.SetTag("raft.actor.kind", call.Kind).SetTag("raft.actor.message", call.Type);
+    }
+
+    public static void Leave()
+    {
+        (Activity.Current, RunningHandler.Current) = (null, null);
+        RequestContext.Clear();
+    }
+}

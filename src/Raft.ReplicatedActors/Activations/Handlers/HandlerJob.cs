@@ -1,0 +1,422 @@
+using System.Diagnostics;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Subscriptions;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Requests;
+using Raft.ReplicatedActors.Storage;
+
+namespace Raft.ReplicatedActors.Activations.Handlers;
+
+#pragma warning disable CA1001 // The source of the token has no timer, and an abandoned handler may use it at any time.
+
+/// <summary>
+/// One run of a handler. The turn prepares it, a runner runs it, and it ends once: when the handler returns, or when the turn
+/// abandons it. Only the one who ends it writes what came out, so an abandoned handler can change nothing. Everything around
+/// a handler continues in the runner's synchronization context, by which a simulation keeps it on its thread.
+/// </summary>
+/// <param name="scheduler">Where it runs.</param>
+/// <param name="call">The message.</param>
+/// <param name="key">The actor's key.</param>
+/// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
+internal abstract class HandlerJob(
+    HandlerScheduler scheduler, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
+    : IHandlerScope
+{
+    private const int Open = 0;
+    private const int Returned = 1;
+    private const int Abandoned = 2;
+
+    /// <summary>Takes the place of a context that the handler has not used, so that none is created too late.</summary>
+    private static readonly ActorContext Unused = new("");
+
+    private int _state;
+    private volatile bool _hasBegun;
+    private CancellationTokenSource? _cancellation;
+    private HandlerCalls? _calls;
+    private ActorInstance? _given;
+    private ActorContext? _context;
+    private volatile bool _isActivating;
+    private volatile ActorDefinitionException? _droppedCall;
+    private bool _hasReportedLate;
+
+    public HandlerScheduler Scheduler => scheduler;
+
+    public ActorCatalog Catalog => scheduler.Catalog;
+
+    public ActorHost Host => scheduler.Host;
+
+    public Call Call => call;
+
+    public string Key => key;
+
+    public bool HasHandler => found is not null;
+
+    public ActorKind Kind => found!.Value.Kind;
+
+    public MessageHandler Handler => found!.Value.Handler;
+
+    /// <summary>Whether the client has sent the message before, perhaps to a process that died of it.</summary>
+    public bool IsRepeated { get; init; }
+
+    /// <summary>The id under which the log notes the attempts of the command; empty if it does not.</summary>
+    public Guid AttemptId { get; set; }
+
+    public bool IsMarked => AttemptId != Guid.Empty;
+
+    /// <summary>Called if the handler returns after the job was abandoned, from any thread.</summary>
+    public Action? OnLateReturn { get; set; }
+
+    /// <summary>Whether no caller would learn of a failure.</summary>
+    public virtual bool IsDurable => false;
+
+    /// <summary>Whether what the handler stores and sends gets its shape.</summary>
+    public virtual bool RecordsShapes => false;
+
+    /// <summary>Whether it is abandoned and its time is up.</summary>
+    public bool IsTimedOut { get; set; }
+
+    /// <summary>The version of the group.</summary>
+    public int Version { get; init; }
+
+    public bool IsQuery => !Handler.IsCommand;
+
+    public bool IsActivating => _isActivating;
+
+    public Type ActorClass => Kind.Actor;
+
+    public string Signature => Handler.Signature;
+
+    public bool Exists => Before is not null;
+
+    public bool WantsTimers { get; set; }
+
+    public Action<Exception> OnLateWork => scheduler.OnLateWork;
+
+    public ActorAddress? Sender => (call.Chain.Count > 0 ? call.Chain[^1] : call.Sender) is { Length: > 0 } sender
+        && ActorKey.Parse(sender) is var (kind, name)
+            ? new ActorAddress(kind, name)
+            : null;
+
+    public ActorContext Context
+    {
+        get
+        {
+            var context = Volatile.Read(ref _context) ?? LazyInitializer.EnsureInitialized(ref _context, NewContext);
+            if (context != Unused) return context;
+            var why = $"The handler of the actor '{call.Name}' has ended, so its context can't be used: await the task in it.";
+            ReportLate(why);
+            throw new InvalidOperationException(why);
+        }
+    }
+
+    /// <summary>What the handler has asked for so far; null if it has no context.</summary>
+    public RecordedActions? Recorded => Volatile.Read(ref _context)?.Recorded;
+
+    /// <summary>Once the job has ended: whether the handler may have seen the date.</summary>
+    public bool HadContext => Handler.NeedsContext || (_context is not null && _context != Unused);
+
+    public DateTimeOffset UtcNow { get; set; }
+
+    /// <summary>The actor that the handler sees; null if it does not exist.</summary>
+    public ActorRecord? Before { get; private set; }
+
+    /// <summary>Whether the runner has called <see cref="Run"/>.</summary>
+    public bool HasBegun => _hasBegun;
+
+    public bool IsEnded => Volatile.Read(ref _state) != Open;
+
+    /// <summary>Whether the job has ended without waiting for the handler.</summary>
+    public bool IsAbandoned => Volatile.Read(ref _state) == Abandoned;
+
+    /// <summary>The answer, once the job has ended.</summary>
+    public Outcome Outcome { get; protected set; } = null!;
+
+    /// <summary>Once the job has ended: the actor's object, if it can be used again.</summary>
+    public ActorInstance? Kept { get; protected set; }
+
+    /// <summary>The calls of an asynchronous handler; null for another one.</summary>
+    public HandlerCalls? Calls => Volatile.Read(ref _calls);
+
+    /// <summary>The exception may end in a task that nobody awaits, so the handler fails with it too.</summary>
+    public IActorClient Actors
+    {
+        get
+        {
+            if (Calls is { } calls) return calls;
+            var why = $"{Kind.Name}.{Signature} calls another actor, so it must return a task and await the call; or use Tell.";
+            if (IsEnded) ReportLate(why);
+            throw _droppedCall = new ActorDefinitionException(why);
+        }
+    }
+
+    public CancellationToken CancellationToken
+    {
+        get
+        {
+            var source = LazyInitializer.EnsureInitialized(ref _cancellation, static () => new CancellationTokenSource());
+            return IsAbandoned ? new CancellationToken(canceled: true) : source.Token;
+        }
+    }
+
+    /// <summary>Whether the handler, or a filter around it, may await.</summary>
+    public bool MayAwait => Handler.IsAsynchronous || !scheduler.Host.Filters.IsEmpty;
+
+    /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
+    public Activity? Span { get; private set; }
+
+    /// <summary>The caller's span; null if there is none.</summary>
+    protected virtual TraceParent? Trace => call.Trace.Length > 0 ? new TraceParent(call.Trace) : null;
+
+    /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
+    protected virtual bool MayDelete => false;
+
+    /// <summary>Gives the job what it works on, before it starts.</summary>
+    /// <param name="before">The actor; null if it does not exist.</param>
+    /// <param name="instance">An object of the actor, which the job owns from now on; null for a new one.</param>
+    public void Give(ActorRecord? before, ActorInstance? instance) => (Before, _given) = (before, instance);
+
+    /// <summary>Runs the handler up to its end or its first wait. Never throws.</summary>
+    /// <returns>A task that ends with the handler and does not fail; null if the handler has returned.</returns>
+    public Task? Run()
+    {
+        var instance = _given;
+        _hasBegun = true;
+        if (IsEnded)
+        {
+            scheduler.End(instance);
+            return null;
+        }
+
+        if (MayAwait || Trace is not null || HandlerAmbience.IsNeededBy(this))
+            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+        Handled handled;
+        var outer = RequestContext.Exchange(null);
+        try
+        {
+            RunningHandler.Current = this;
+            var actor = Activate(ref instance);
+            instance!.TakeInherited();
+            handled = Finish(instance, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded()));
+        }
+#pragma warning disable CA1031 // The user's code may throw anything.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            handled = HandlerFailure.Of(this, e);
+        }
+
+        // What the handler has set must not reach the next one on this thread.
+        RequestContext.Exchange(outer);
+        RunningHandler.Current = null;
+        Return(handled, instance);
+        return null;
+    }
+
+    /// <summary>Whether the handler has used too much stack, which is likely to end this process.</summary>
+    public bool IsTooDeep { get; set; }
+
+    /// <summary>Ends the job as a failure instead of running it. For a runner.</summary>
+    /// <param name="why">A sentence for the caller.</param>
+    public void Fail(string why)
+    {
+        scheduler.End(_given);
+        Return(new Handled(Outcomes.Failed(why)), instance: null);
+    }
+
+    /// <summary>Stops waiting for the handler: the job fails, and its token is cancelled. Thread-safe.</summary>
+    /// <param name="why">A sentence for the caller.</param>
+    /// <returns>False if the job had ended.</returns>
+    public bool Abandon(string why)
+    {
+        if (Interlocked.CompareExchange(ref _state, Abandoned, Open) != Open) return false;
+        if (Volatile.Read(ref _cancellation) is not null) scheduler.Host.Runner.Resume(Cancel);
+        End(new Handled(Outcomes.Failed(why)), instance: null);
+        return true;
+    }
+
+    public bool Owns(IActorClient client) =>
+        scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
+
+    /// <summary>An abandoned handler is reported as that.</summary>
+    public void ReportLate(string why)
+    {
+        if (!IsAbandoned && !Interlocked.Exchange(ref _hasReportedLate, true))
+            OnLateWork(LateWork.Here($"{call.Kind}.{Signature} has left work running. {why}"));
+    }
+
+    public abstract CommandContext NewCommandContext();
+
+    public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
+
+    public bool HasSubscriber(long id) => Subscribers.Has(this, id);
+
+    public RecordedAction Record(ActorAction action) => new WrittenAction(this, action);
+
+    /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>
+    protected abstract Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result);
+
+    /// <summary>Keeps what came out, and tells the turn. Called once, from any thread.</summary>
+    /// <param name="handled">What came out.</param>
+    /// <param name="instance">The actor's object, if it can be used again.</param>
+    protected abstract void End(Handled handled, ActorInstance? instance);
+
+    /// <summary>Gives an object the state that the handler must see.</summary>
+    /// <exception cref="ActorFailedException">This build can't read it.</exception>
+    protected virtual void Load(ActorInstance instance, ActorRecord stored) =>
+        scheduler.Catalog.Shapes.StatesOf(Kind).Load(instance.Actor, stored.State, stored.Shape, scheduler.Shapes.History);
+
+    private async Task RunAsync(ActorInstance? instance)
+    {
+        Handled handled;
+        try
+        {
+            Span = HandlerAmbience.Enter(this, Trace);
+            if (Handler.IsAsynchronous)
+            {
+                var calls = new HandlerCalls(this);
+                Interlocked.Exchange(ref _calls, calls);
+                AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
+            }
+
+            if (Handler is not OwnHandler { IsCommand: false }) Activate(ref instance);
+            var result = scheduler.Host.Filters.IsEmpty
+                ? await HandleAsync(instance).ConfigureAwait(true)
+                : await FilterAsync(instance).ConfigureAwait(true);
+            handled = instance is null ? new Handled(Outcomes.Done(result)) : Finish(instance, result);
+        }
+#pragma warning disable CA1031 // The user's code may throw anything.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            handled = HandlerFailure.Of(this, e);
+        }
+
+        // The actor's next handler may start from here.
+        HandlerAmbience.Leave();
+        var isDone = handled.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
+        Spans.End(Span, isDone ? null : handled.Outcome.Refused + handled.Outcome.Failed);
+        Return(handled, instance);
+    }
+
+    private Task<ReadOnlyMemory<byte>> FilterAsync(ActorInstance? instance) => scheduler.Host.Filters.IncomingAsync(
+        new ActorMessage(Kind.Actor, call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory))
+        {
+            Method = Handler.Declared,
+            Sender = Sender,
+        },
+        () => HandleAsync(instance).AsTask());
+
+    private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance? instance)
+    {
+        if (instance is null) return default;
+        if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
+        instance.TakeInherited();
+        instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
+        return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
+            .ConfigureAwait(true);
+    }
+
+    private async Task RunActivationAsync(ActorInstance instance)
+    {
+        // Its timers must not act for whoever happens to call first.
+        RequestContext.Clear();
+        (_isActivating, instance.Actor.HasUsedState) = (true, false);
+        await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
+        (_isActivating, instance.HasRunActivation) = (false, true);
+        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory.NotStored.Length > 0) instance.FilledFrom = Before?.State;
+        // A query sees only what is committed, whether its object is new or not.
+        (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
+        if (IsQuery && Before is { } before) Load(instance, before);
+    }
+
+    /// <summary>The state is out of the handler's reach before it is written, so that no later change goes unnoticed.</summary>
+    private Handled Finish(ActorInstance instance, ReadOnlyMemory<byte> result)
+    {
+        instance.Actor.Enter(null);
+        var handled = _droppedCall is { } dropped ? throw dropped : Succeed(instance.Actor, TakeContext(), result);
+        instance.IsActivated = true;
+        return handled;
+    }
+
+    /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
+    private ReplicatedActor Activate(ref ActorInstance? instance)
+    {
+        HandlerFailure.ThrowIfUnfit(this);
+        if (Before is null && instance is { Inherited: null })
+        {
+            scheduler.End(instance);
+            instance = null;
+        }
+
+        instance ??= Kind.Factory.Create(scheduler.Host.Services);
+        instance.Actor.Enter(this);
+        try
+        {
+            if (Before is { } before) Load(instance, before);
+        }
+        catch (ActorFailedException unreadable) when (MayDelete)
+        {
+            instance.Actor.Withhold(unreadable);
+        }
+
+        return instance.Actor;
+    }
+
+    private ActorContext? ContextIfNeeded() => Handler.NeedsContext ? Context : null;
+
+    private ActorContext NewContext() => new(call.Name, command: null, Version) { Scope = this };
+
+    /// <summary>Returns the context of a handler that has returned; null if it has used none.</summary>
+    private ActorContext? TakeContext() => Interlocked.CompareExchange(ref _context, Unused, null);
+
+    private void Return(Handled handled, ActorInstance? instance)
+    {
+        if (!IsAbandoned) instance?.Actor.Enter(null);
+        var next = instance is null || IsAbandoned ? null
+            : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
+            : IsQuery ? null
+            : Undo(handled.Outcome, instance);
+        var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
+        if (next != instance) scheduler.End(instance);
+        if (isInTime) End(handled, next);
+        else scheduler.End(next);
+        if (!isInTime) OnLateReturn?.Invoke();
+    }
+
+    /// <summary>The text of a refusal is the handler's own, so only the log says what was reset.</summary>
+    private ActorInstance? Undo(Outcome outcome, ActorInstance instance)
+    {
+        var (next, reset) = Rollback.Of(this, instance);
+        if (reset is not null) scheduler.OnFieldsReset(reset);
+        if (reset is not null && outcome.HasFailed) outcome.Failed += $" {reset}";
+        return next;
+    }
+
+    private void Cancel()
+    {
+        try
+        {
+            _cancellation!.Cancel();
+        }
+        catch (AggregateException e)
+        {
+            scheduler.OnFailure(e, key);
+        }
+    }
+}
+
+/// <summary>What came out of a handler.</summary>
+/// <param name="Outcome">The answer.</param>
+/// <param name="Change">What a command that succeeded has changed; otherwise null.</param>
+/// <param name="State">The actor's state after that change.</param>
+internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = null, ReadOnlyMemory<byte> State = default)
+{
+    /// <summary>The type and the message of an exception, which callers are not told; null if there was none.</summary>
+    public string? Error { get; init; }
+}

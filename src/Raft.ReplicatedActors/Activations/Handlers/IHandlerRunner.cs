@@ -1,0 +1,26 @@
+namespace Raft.ReplicatedActors.Activations.Handlers;
+
+/// <summary>
+/// Runs the user's code away from the state machine's turn. Thread-safe: the end of one job may start the next one. Neither
+/// method runs anything before it returns.
+/// </summary>
+internal interface IHandlerRunner
+{
+    /// <summary>
+    /// Calls <see cref="HandlerJob.Run"/> or <see cref="HandlerJob.Fail"/> soon, once. The job posts its end to the turn itself,
+    /// and the turn watches its time limit. A handler that never returns must not keep others from running.
+    /// </summary>
+    void Run(HandlerJob job);
+
+    /// <summary>Runs something that may continue in the user's code: a reply, a cancellation, a disposal.</summary>
+    /// <param name="action">It does not throw.</param>
+    void Resume(Action action);
+
+    /// <summary>Says why no handler of an actor may start now, as a sentence for its caller; null if one may.</summary>
+    /// <param name="key">The actor's key.</param>
+    string? RefusalFor(string key) => null;
+
+    /// <summary>The calling handler pauses around a call. A simulation must know what it waits for.</summary>
+    /// <returns>Ends the pause.</returns>
+    Action BeginPause() => static () => { };
+}

@@ -1,0 +1,96 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
+
+namespace Raft.ReplicatedActors.Activations.Reminders;
+
+/// <summary>
+/// Sees to it that only a handler ends a message or a reminder, by succeeding or by refusing it. Any other one goes into the
+/// inbox of its actor, with the decision of the attempt, and so do the later messages of its sender. Used on the turn.
+/// </summary>
+/// <param name="store">The group's state.</param>
+/// <param name="sequencer">The leader's term.</param>
+internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer)
+{
+    private const int MaxErrorLength = 1000;
+
+    /// <summary>A message that waits for a build is also tried at once by each new leader, so this can be rare.</summary>
+    private static readonly RetryPolicy Waiting = new();
+
+    /// <summary>Whether the job's message has left the inbox since it was queued.</summary>
+    public bool IsOutdated(ActorJob job) => job.Retried is { } retried && !store.Inboxes.IsFirst(job.Key, retried);
+
+    /// <summary>Whether a message must not be handled yet, because an earlier one of its sender has failed.</summary>
+    public bool IsBehind(ActorJob job) => job is { Retried: null, Call: { Sender.Length: > 0, Source.Length: > 0 } }
+        && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
+
+    /// <summary>Adds to the change of a job that has ended what becomes of its message.</summary>
+    /// <returns>Why it gets no decision and stays with its sender or reminder, as a sentence; null if it gets one.</returns>
+    public string? Review(ActorJob job)
+    {
+        if (!job.IsDurable || job.IsIgnored) return null;
+        var kept = job.Outcome.IsFinal() && !job.IsBehind ? null : Keep(job);
+        if (kept is not null && job.Retried is null && ObstacleOf(job, kept.Lane) is { } obstacle)
+            return job.IsBehind ? obstacle : $"{kept.Error} {obstacle}";
+        var tried = job.Retried is { } retried ? new InboxMessage { Id = retried.Id, Lane = retried.Lane } : null;
+        if (kept is not null || tried is not null) job.Change.Inbox = new InboxChange { Tried = tried, Kept = kept };
+        return null;
+    }
+
+    private static string Shortened(string error) => error.Length <= MaxErrorLength
+        ? error
+        : error[..(char.IsHighSurrogate(error[MaxErrorLength - 1]) ? MaxErrorLength - 1 : MaxErrorLength)] + "…";
+
+    /// <summary>What only served the delivery is left out: the message is received now.</summary>
+    private static ByteString ContentOf(ActorJob job)
+    {
+        var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", Identity = "", IsRepeated = false };
+        (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
+        if (job.Calls is not { } calls) return call.ToByteString();
+        call.Awaited.Clear();
+        call.Awaited.Add(calls.Awaited());
+        return call.ToByteString();
+    }
+
+    /// <summary>This build does not know in which group an actor of an unknown kind belongs, unless it finds it here.</summary>
+    private string? ObstacleOf(ActorJob job, string lane) =>
+        store.Format < Formats.Inboxes ? "The message stays with its sender until all members of the group run this release."
+        : job.Before is null && job.Catalog.Find(job.Call.Kind) is null ? "The message stays with its sender."
+        : job.Call.Reminder.Length == 0 && !store.Inboxes.Of(job.Key).HasRoomIn(lane)
+            ? $"{job.Key} has too many failed messages, so this one stays with its sender."
+        : null;
+
+    /// <returns>Null if the policy ends the message.</returns>
+    private InboxMessage? Keep(ActorJob job)
+    {
+        var (lane, now) = (job.Retried?.Lane ?? Lanes.Of(job.Call), sequencer.UtcNow().ToUnixTimeMilliseconds());
+        var kept = new InboxMessage { Id = job.Call.Effect, Lane = lane, Call = ContentOf(job) };
+        if (job.IsBehind) return kept;
+
+        // The failures of a periodic reminder add up, or one with a short period would never be parked.
+        var former = job.Retried ?? (job.Dated is { Period: > 0 } ? store.Inboxes.Of(job.Key).FirstOf(lane) : null);
+        (kept.Failures, kept.Since) = (former?.Failures ?? 0, former is { Since: > 0 } ? former.Since : now);
+        kept.Error = Shortened(job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
+        if (job.Outcome.Setback == Setback.Unsupported)
+        {
+            (kept.Status, kept.Waits) = (InboxStatus.Waiting, (former?.Waits ?? 0) + 1);
+            kept.Due = now + (long)Waiting.DelayAfter(kept.Waits).TotalMilliseconds;
+            return kept;
+        }
+
+        if (job.EndsProcess)
+        {
+            // A policy's pauses are too short for that, and a process may have been killed for another reason.
+            (kept.Status, kept.EndsProcess) = (InboxStatus.Parked, true);
+            kept.Failures += CrashLoopGuard.MaxEndings;
+            return kept;
+        }
+
+        // Each further attempt of an endless recursion would end another process.
+        var policy = job.Kind.Retry;
+        kept.EndsProcess = job.IsTooDeep;
+        if (++kept.Failures >= policy.MaxAttempts || job.IsTooDeep) kept.Status = InboxStatus.Parked;
+        else (kept.Status, kept.Due) = (InboxStatus.Retrying, now + (long)policy.DelayAfter(kept.Failures).TotalMilliseconds);
+        return kept.Status == InboxStatus.Parked && !policy.Parks ? null : kept;
+    }
+}

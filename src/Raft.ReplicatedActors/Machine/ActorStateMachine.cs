@@ -1,0 +1,395 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.Actors.Effects;
+using Raft.Actors.Execution;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Events;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Moves;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Reads;
+using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Storage.Legacy;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
+/// that. Only the entries before the version upgrade have the commands themselves.
+/// </summary>
+internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMachine, IDecidingStateMachine, IHasCapabilities
+{
+    private readonly ActorCatalog _catalog;
+    private readonly int _maxActive;
+    private readonly Action<Exception, string> _onFailure;
+    private readonly ActorHost _host;
+    private readonly ActorStore _store;
+    private readonly DecisionApplier _applier;
+    private readonly ReplayedCalls _replayed;
+    private readonly Restoration _restoration;
+
+    /// <summary>Null unless a node runs the state machine.</summary>
+    private (HandlerScheduler Scheduler, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
+
+    /// <summary>Null unless that node leads.</summary>
+    private LeaderTerm? _term;
+
+    /// <param name="catalog">The program's actors.</param>
+    /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
+    /// <param name="recent">Keeps the newest commands for operators.</param>
+    /// <param name="onFailure">Called when a handler fails, with the exception and the actor; from any thread.</param>
+    /// <param name="host">What the process provides for handlers; null if no node runs the state machine.</param>
+    public ActorStateMachine(
+        ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure, ActorHost? host = null)
+    {
+        (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
+        var affinity = new AffinityCheck(catalog, _host.Group)
+        {
+            RunElsewhere = check => _host.Runner.Resume(check),
+            CountUnchecked = _host.CountUnchecked,
+        };
+        _store = new ActorStore(catalog, recent) { Affinity = affinity };
+        _restoration = new Restoration(_store, _host, catalog);
+        _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)
+        {
+            Moves = new MoveApplier(_store)
+            {
+                OnLeft = OnLeft,
+                OnArrived = () => _term?.OnArrived(),
+                OnFinished = () => _term?.Moves.OnFinished(),
+            },
+        };
+        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
+        {
+            OnWouldFail = _host.OnWouldFail,
+            OnUnstoredField = _host.OnUnstoredField,
+        };
+    }
+
+    /// <inheritdoc cref="ActorStore.OnGroups"/>
+    public Action<int> OnGroups
+    {
+        init => _store.OnGroups = value;
+    }
+
+    /// <inheritdoc cref="ActorStore.Version"/>
+    public int Version => _store.Version;
+
+    /// <inheritdoc cref="ActorStore.LogsDecisions"/>
+    public bool LogsDecisions => _store.LogsDecisions;
+
+    /// <summary>Which slots the group has.</summary>
+    public GroupSlots Slots => _store.OwnSlots;
+
+    /// <inheritdoc cref="ActorStore.Format"/>
+    public int Format => _store.Format;
+
+    /// <inheritdoc/>
+    public int LatestFormat => _host.LatestFormat;
+
+    /// <inheritdoc cref="ActorStore.Inboxes"/>
+    public Inboxes Inboxes => _store.Inboxes;
+
+    /// <summary>The index of the newest command since this object exists.</summary>
+    public LogIndex LastApplied { get; private set; }
+
+    /// <inheritdoc cref="ActorStore.Newest"/>
+    public (string Key, ActorRecord? Record) Newest => _store.Newest;
+
+    /// <summary>All actors with their states, ordered by their keys.</summary>
+    public IEnumerable<(string Key, ActorRecord Record)> Actors => _store.Actors.All;
+
+    public LogIndex ComparesAt { get; private set; }
+
+    /// <inheritdoc/>
+    public bool WantsSnapshot { get; set; }
+
+    /// <inheritdoc/>
+    public long StateBytes => _store.Bytes;
+
+    public Capabilities Capabilities => new()
+    {
+        Stored = new(
+            _store.Tables, _store.CaptureHead, _store.Summarize,
+            totals => _restoration.Resume(totals, _node!.Value.Scheduler.Turns)),
+
+        // A decision runs no handler, and without it all later ones of its actor would be void.
+        Skipping = new(CanSkip: () => !_store.LogsDecisions, Skip),
+        Waiting = new(TryBeginQuery, Attach, Detach),
+        CaptureCanonical = CaptureCanonical,
+        HasNewLayout = () => _store.Inboxes.Counts.Any(),
+        ComparesAt = () => ComparesAt,
+        ReadLimits = _ => ReadLimits(),
+    };
+
+    private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
+
+    /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command) switch
+    {
+        { Call: { Released.Count: 0, Resolve: null } call } => !_catalog.FreesSpace(call),
+        var other => other?.Move?.Prepare is { IsTarget: true },
+    };
+
+    /// <summary>Commands wait for the calls of their handlers, the steps of a move, and reports about attempts.</summary>
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)
+        is { Call.Chain.Count: > 0 } or { Move.Part: not null } or { Move.Finish: not null } or { HasEnded: true }
+        or { Survived: not null };
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+    {
+        (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);
+        var parsed = Entries.ParseCommand(command);
+        if (_store.LogsDecisions && parsed?.Decision is { } decision)
+        {
+            var wasResyncing = _store.ResyncFrom is not null;
+            var isApplied = _applier.Apply(context, decision, out var answer);
+            _term?.OnSettled(decision, isApplied);
+
+            // The end of the resync ends the alarm about replicas that differed.
+            if (wasResyncing && _store.ResyncFrom is null) ComparesAt = context.Index;
+            return answer;
+        }
+
+        var outcome = Apply(context, parsed, isSkipped: false);
+
+        // The version upgrade mends replicas whose handlers gave different results, but a sum of those would differ for good.
+        context.MayDiffer = !_store.LogsDecisions || outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
+        _term?.Gate.Review();
+        if (_store.Actors.Due.HasChanged) _term?.Sequencer.OnInboxesChanged();
+        return outcome.ToByteArray();
+    }
+
+    /// <summary>
+    /// A skipped message counts as received and refused. Otherwise its sender would deliver it again, and get nothing back.
+    /// </summary>
+    public void Skip(CommandContext context, ReadOnlyMemory<byte> command)
+    {
+        Apply(context, Entries.ParseCommand(command), isSkipped: true);
+        _term?.Gate.Review();
+    }
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The bytes are no query of actors.</exception>
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        var parsed = Entries.ParseQuery(query) ?? throw new FormatException("The bytes are not a query of actors.");
+        var reports = new GroupReports(_store.Actors, _store.Recent);
+        IMessage answer = parsed.QueryCase switch
+        {
+            ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
+            ActorQuery.QueryOneofCase.Overview => Overview(reports),
+            ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
+            ActorQuery.QueryOneofCase.Waits => _term?.WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)) ?? new(),
+            ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Scheduler.Turns.UtcNow)
+                .WithInbox(_store, parsed.Describe),
+            ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
+            ActorQuery.QueryOneofCase.Locate => _store.Affinity.Locate(parsed.Locate, _store.Groups, _store.Version),
+            ActorQuery.QueryOneofCase.Slots => Slots,
+            _ => throw new FormatException("The query is empty, or of a newer version."),
+        };
+        return answer.ToByteArray();
+    }
+
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
+    {
+        if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
+        var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
+        var filtered = FilteredQuery.Of(parsed, pending, node.Scheduler, node.Queries);
+        if (call is null && !node.Slots.Accepts(pending, parsed)) return true;
+        if (call is null) filtered?.Answer(Query(query));
+        if (call is null) return filtered is not null;
+        pending = filtered ?? pending;
+        if (_store.Groups == _catalog.Groups && _store.Affinity.ProblemOf(call) is { } problem) pending.Refuse(problem);
+        else if (!node.Slots.AreRepaired(pending.Cluster)) Redirects.Send(new Redirect(), pending.Refuse);
+        else if (!node.Slots.Accepts(pending, call.Kind, call.Name)) return true;
+        else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending, node.Slots.SlotOf(call.Kind, call.Name));
+        else node.Queries.Begin(call, pending);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public IStateCapture Capture() => _store.Capture();
+
+    public IStateCapture? CaptureCanonical() => _store.LogsDecisions || IsCompared ? _store.Capture() : null;
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
+    public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
+    {
+        if (isFirst) _replayed.Clear();
+        if (isFirst) _node?.Polls.Release();
+        if (isFirst) _restoration.Begin();
+        _store.RestoreNext(ref snapshot, isFirst, isLast);
+        if (isLast) _restoration.End();
+    }
+
+    public void Attach(IStateMachineTurns turns)
+    {
+        var scheduler = new HandlerScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
+        var shapes = new ShapeWatch(scheduler, _store.Shapes, _store.Inboxes);
+        var polls = new EventPolls(_store.Events, turns, _catalog.HasLostEvent);
+        var queries = new Queries(scheduler, _store, _maxActive) { OnTimersWanted = (kind, name) => _term?.Activate(kind, name) };
+        _store.Shapes.IsOnlyGroup = () => _store.Groups <= 1 && _host.Group is null or 0 && _store.Slots.Moves == 0;
+        _node = (scheduler, queries, polls, new SlotGate(scheduler, _store), shapes);
+        shapes.Begin();
+        _store.Events.OnPublished = _node.Value.Polls.OnPublished;
+        _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
+    }
+
+    /// <inheritdoc/>
+    public void Attach(IOutbox outbox) => _node!.Value.Shapes.Outbox = outbox;
+
+    public void Detach()
+    {
+        EndTerm();
+        _restoration.Stop();
+        _node?.Scheduler.Stop();
+        _node?.Queries.Clear();
+        _node?.Shapes.End();
+        _host.OnInboxes([]);
+        _node?.Polls.Release();
+        _replayed.Clear();
+        _node = null;
+    }
+
+    /// <inheritdoc/>
+    public void BeginTerm(IDecidingLeader leader)
+    {
+        _term = new LeaderTerm(_store, _node!.Value.Scheduler, _node.Value.Slots, leader, _maxActive);
+        _term.Begin();
+    }
+
+    /// <inheritdoc/>
+    public void OnReadersChanged() => _term?.OnReadersChanged();
+
+    /// <inheritdoc/>
+    public void EndTerm()
+    {
+        _term?.End();
+        _term = null;
+    }
+
+    /// <inheritdoc/>
+    public void Decide(IPendingCommand command) => _term!.Gate.Accept(command);
+
+    /// <inheritdoc/>
+    public void OnNotApplied(ReadOnlyMemory<byte> decision)
+    {
+        if (Entries.ParseCommand(decision)?.Decision is { } lost) _term?.OnSettled(lost, isApplied: false);
+    }
+
+    public IEnumerable<LimitUse> ReadLimits() =>
+    [
+        new(LimitNames.AnsweredCalls, _store.Calls.Count, AnsweredCalls.MaxCalls),
+        new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),
+        new(LimitNames.Shapes, _store.Shapes.UsedCount, GroupShapes.MaxShapes),
+        new(LimitNames.BusyActors, _term?.Sequencer.Activations.Busy ?? 0, ActivationTable.MaxBusy),
+        new(LimitNames.ActorQueue, _node?.Scheduler?.LongestQueue ?? 0, CommandSequencer.MaxWaiting),
+    ];
+
+    private GroupOverview Overview(GroupReports group) => new(group.Overview(_store.LogsDecisions, _term?.Upgrade.WaitsFor ?? []))
+    {
+        Format = _store.Format,
+        Inboxes = { _store.Inboxes.Counts },
+        Misread = { _node?.Shapes.Misread ?? [] },
+    };
+
+    private void OnLeft(SlotRange slots)
+    {
+        _node?.Polls.Release(slots);
+        _term?.Moves.OnLeft();
+    }
+
+    private Outcome Apply(CommandContext context, ActorCommand? command, bool isSkipped)
+    {
+        if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
+        if (command.Format > 0) RaiseFormat(command.Format);
+        if (command.VersionUpgrade is { Version: > 0 } begun) return Upgrade(command.Groups, begun.Version);
+        if (command.Format > 0) return Outcomes.Done(default);
+        if (command.Prepared is { } prepared) return Prepare(prepared.Group);
+        if (_store.Version == 0) _store.Begin(command.Groups, command.Version);
+        if (command.Groups != _store.Groups) return Outcomes.Refused(GroupCount.Refusal(_store.Groups, command.Groups));
+        switch (command.CommandCase)
+        {
+            case ActorCommand.CommandOneofCase.Call when !_store.LogsDecisions:
+                return _replayed.Handle(context, command.Call, isSkipped);
+            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
+                _store.Calls.Release(command.Call);
+                if (_store.Slots.IsPrepared) _store.Calls.ShutOutFormerOwners(command.Call);
+                break;
+
+            case ActorCommand.CommandOneofCase.Call when command.Call.Resolve is not null && _store.Format >= Formats.Inboxes:
+                return _store.Inboxes.Resolve(context, command.Call);
+            case ActorCommand.CommandOneofCase.RetryWaiting: _store.Inboxes.RetryWaiting(); break;
+            case ActorCommand.CommandOneofCase.RequireDelivered when _store.Format >= Formats.Inboxes:
+                if (context.Outbox?.Find(ReceivedMessages.IdOf(command.RequireDelivered)) is null) break;
+                return Outcomes.Refused("The sender has moved, and its former group has yet to deliver an earlier message.");
+
+            // Only a leader of an earlier release appends it, before it stops at the version upgrade. The client sends it again.
+            case ActorCommand.CommandOneofCase.Call: context.IsVoid = true; break;
+            case ActorCommand.CommandOneofCase.Part when _store.LogsDecisions: _applier.Stage(command.Part); break;
+            case ActorCommand.CommandOneofCase.Attempt when _store.LogsDecisions:
+                _store.Attempts.Begin(command.Attempt);
+                _term?.Sequencer.CrashLoopGuard.OnNews(command.Attempt.Id);
+                break;
+            case ActorCommand.CommandOneofCase.Ended when _store.LogsDecisions:
+                _store.Attempts.OnEnded(command.Ended);
+                _term?.Sequencer.CrashLoopGuard.OnNews(command.Ended);
+                break;
+            case ActorCommand.CommandOneofCase.Survived when _store.Format >= Formats.Inboxes:
+                foreach (var id in command.Survived.Ids) _store.Attempts.OnSurvived(id, command.Survived.Term);
+                foreach (var id in command.Survived.Ids) _term?.Sequencer.CrashLoopGuard.OnNews(id);
+                break;
+            case ActorCommand.CommandOneofCase.Cutoff when _store.LogsDecisions:
+                _store.Calls.OnCutoff(command.Cutoff);
+                _store.Slots.OnCutoff();
+                if (_term?.Sequencer.Term == context.Term) _host.Hold.OnCutOff();
+                break;
+            case ActorCommand.CommandOneofCase.RaiseVersion:
+                _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
+                _store.Inboxes.RetryWaiting();
+                return Outcomes.Done(_store.Slots.IsPrepared ? Slots.ToByteArray() : default);
+            case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared:
+                return _applier.Moves.Apply(context, command.Move);
+            case ActorCommand.CommandOneofCase.Compare: ComparesAt = context.Index; break;
+            case ActorCommand.CommandOneofCase.Start: break;
+            default: return Outcomes.Refused("The command is empty, or of a newer version.");
+        }
+
+        return Outcomes.Done(default);
+    }
+
+    private void RaiseFormat(int format)
+    {
+        var isUpgrade = format > _store.Format && _store.Version > 0;
+        _store.RaiseFormat(format);
+        if (isUpgrade) ActorLog.FormatRaised(_host.Log, _host.Name);
+    }
+
+    private Outcome Prepare(int group)
+    {
+        _store.Slots.Prepare(group);
+        return Outcomes.Done(Slots.ToByteArray());
+    }
+
+    /// <summary>A snapshot follows, so that no later program runs the handlers of the earlier entries again.</summary>
+    private Outcome Upgrade(int groups, int version)
+    {
+        var isUpgrade = !_store.LogsDecisions && _store.Version > 0;
+        WantsSnapshot |= isUpgrade;
+        if (isUpgrade) ActorLog.Upgraded(_host.Log, _host.Name);
+        if (isUpgrade) (_store.IsUpgraded, _store.ResyncFrom) = (true, "");
+        _term?.Resync.Review();
+        if (_store.Version == 0) _store.Begin(groups, version);
+        _store.LogsDecisions = true;
+        _replayed.Clear();
+        return Outcomes.Done(default);
+    }
+}

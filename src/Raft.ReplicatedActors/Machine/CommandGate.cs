@@ -1,0 +1,191 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Moves;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Upgrades;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// Sorts the commands that a leader gets. Until the version upgrade it passes them to the log, and from there on to their actors.
+/// It holds them while the group changes its format or its version. Used on the turn, for one term.
+/// </summary>
+/// <param name="store">The group's state.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="catalog">The program's actors.</param>
+/// <param name="sequencer">Runs commands.</param>
+/// <param name="moves">Moves slots.</param>
+/// <param name="upgrade">Changes the format.</param>
+internal sealed class CommandGate(
+    ActorStore store, IDecidingLeader leader, ActorCatalog catalog, CommandSequencer sequencer, LeaderMoves moves,
+    LeaderUpgrade upgrade)
+{
+    private const string TooLate = "The command was interrupted and is not run again, because a backup has begun since; the "
+        + "commands that its handler awaited may have taken effect.";
+
+    /// <summary>The commands that wait for an entry. The leader's limit of pending proposals bounds them.</summary>
+    private readonly Queue<IPendingCommand> _held = new();
+
+    /// <summary>The highest version of the program to which this leader has raised the group.</summary>
+    private int _raisedVersion;
+    private CutoffState _cutoff;
+
+    private enum CutoffState
+    {
+        /// <summary>The next backup needs the entry.</summary>
+        Needed,
+
+        Appended,
+
+        TermIsOver,
+    }
+
+    private bool IsHolding => upgrade.HoldsCommands || store.Version < _raisedVersion;
+
+    public void Accept(IPendingCommand command)
+    {
+        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0 } parsed || IsLeaderOnly(parsed))
+        {
+            command.Refuse("The command is not one of actors.");
+            return;
+        }
+
+        if (parsed.Call is not null && Entries.ParseMetadata(command.Metadata) is { } beside)
+            (parsed.Call.ShapeId, parsed.Call.Shape, parsed.Call.Request) = (beside.ShapeId, beside.Shape, beside.Request);
+        upgrade.Review(parsed);
+        if (IsHolding) _held.Enqueue(command);
+        else if (!store.LogsDecisions) AcceptBeforeUpgrade(command, parsed);
+        else if (AwaitsFormat(parsed.Call)) command.Overload();
+        else if (parsed.Groups != store.Groups) command.Pass();
+        else Dispatch(command, parsed);
+    }
+
+    /// <summary>This leader may have the build that messages wait for.</summary>
+    public void Begin()
+    {
+        if (!store.Inboxes.HasWaiting) return;
+        var entry = new ActorCommand { Groups = store.Groups, Version = store.Version, RetryWaiting = new Empty() };
+        leader.Append(entry.ToByteArray());
+    }
+
+    /// <summary>An entry that is not a decision was applied, or the leader knows more about the other members.</summary>
+    public void Review()
+    {
+        upgrade.Review(first: null);
+        if (IsHolding) return;
+        for (var count = _held.Count; count > 0; count--) Accept(_held.Dequeue());
+    }
+
+    /// <summary>Appends the entry of <see cref="CallHold.CutOff"/>, but not while commands wait that have come in time.</summary>
+    public void CutOff(TimeSpan age)
+    {
+        if (_cutoff != CutoffState.Needed || _held.Count > 0) return;
+        _cutoff = CutoffState.Appended;
+        var time = (long)(leader.LogTime - age).TotalMilliseconds;
+        leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Cutoff = time }.ToByteArray());
+    }
+
+    /// <summary>Slots have arrived, so the next backup needs another cutoff.</summary>
+    public void OnArrived() => _cutoff = CutoffState.Needed;
+
+    /// <summary>The term is over.</summary>
+    public void End() => _cutoff = CutoffState.TermIsOver;
+
+    private static bool IsLeaderOnly(ActorCommand entry) =>
+        entry is not { VersionUpgrade: null, Prepared: null, Format: 0 }
+        || entry is not { Decision: null, Part: null, Attempt: null, HasCutoff: false, Compare: null, RetryWaiting: null };
+
+    private void Dispatch(IPendingCommand command, ActorCommand parsed)
+    {
+        switch (parsed)
+        {
+            case { Move: { } step }: moves.OnStep(command, step); break;
+            case { Call: null }: command.Pass(); break;
+            case { Call.Released.Count: > 0 }: AcceptRelease(command, parsed.Call); break;
+            case { Call.Resolve: not null }: AcceptOrder(command, parsed); break;
+            default: AcceptCall(command, parsed.Call); break;
+        }
+    }
+
+    /// <summary>A misplaced actor would be created a second time here. An actor's message comes again.</summary>
+    private void AcceptCall(IPendingCommand command, Call call)
+    {
+        if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
+        else if (command.IsRepeated && IsCutOff(command, call)) command.GiveUp(TooLate);
+        else if (store.Affinity.ProblemOf(call) is not { } problem) Submit(command, call);
+        else if (call.Source.Length > 0) command.Overload();
+        else command.Refuse(problem);
+    }
+
+    private void Submit(IPendingCommand command, Call call)
+    {
+        if (!moves.Accepts(command, call)) return;
+        var isFull = call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
+        var job = isFull ? null : sequencer.Submit(call, command);
+        if (job is null) command.Overload();
+    }
+
+    /// <summary>A release follows the actor that it names. Answers that have gone another way expire.</summary>
+    private void AcceptRelease(IPendingCommand command, Call release)
+    {
+        if (moves.Accepts(command, release)) command.Pass();
+    }
+
+    /// <summary>An operator resends or discards a message. What its sender gets back must name this cluster.</summary>
+    private void AcceptOrder(IPendingCommand command, ActorCommand order)
+    {
+        if (!moves.Accepts(command, order.Call)) return;
+        order.Call.Origin = sequencer.Source;
+        if (store.Format >= Formats.Inboxes) command.Append(order.ToByteArray());
+        else command.Refuse("The group keeps no failed messages until all its members run this release.");
+    }
+
+    /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>
+    private void AcceptBeforeUpgrade(IPendingCommand command, ActorCommand parsed)
+    {
+        var call = parsed.Call;
+        var isAsynchronous = call is not null
+            && catalog.FindHandler(call, isCommand: true, int.MaxValue)
+                is { Handler.IsAsynchronous: true } or { Kind.Factory.Hooks.HasActivation: true };
+        if (parsed.Move is { } step) moves.OnStep(command, step);
+        else if (AwaitsFormat(call) || call?.Caller is not null) command.Overload();
+        else if ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0) command.Overload();
+        else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
+        else if (HasVersions(call)) command.Refuse(ShapeRecorder.NoVersionsYet(call!.Kind));
+        else if (call is not null && store.Received.HasFromFormerCluster(call)) Ignore(command);
+        else
+        {
+            upgrade.OnCommandPassed();
+            command.Pass();
+        }
+    }
+
+    /// <summary>A node of release 0.2 would handle the message again, so the log gets a command that does nothing.</summary>
+    private void Ignore(IPendingCommand command) =>
+        command.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Start = new Empty() }.ToByteArray());
+
+    /// <summary>The version is raised in one group after the other. One that has it may send a new command already.</summary>
+    private void RaiseVersionFor(IPendingCommand command, int version)
+    {
+        _raisedVersion = version;
+        _held.Enqueue(command);
+        leader.Append(new ActorCommand { Groups = store.Groups, Version = version, RaiseVersion = new Empty() }.ToByteArray());
+    }
+
+    /// <summary>A backup has a message or a reminder with its sender, and waits for the handler that makes a call.</summary>
+    private bool IsCutOff(IPendingCommand command, Call call) =>
+        store.Calls.Cutoff > 0 && (leader.LogTime - command.Age).TotalMilliseconds < store.Calls.Cutoff
+        && call is { Source.Length: 0, Reminder.Length: 0, Chain.Count: 0 }
+        && catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
+        && CallHold.CanCall(handler);
+
+    private bool AwaitsFormat(Call? call) => upgrade.AwaitsFormat && HasVersions(call);
+
+    private bool HasVersions(Call? call) => call is not null && catalog.Find(call.Kind) is { } kind
+        && catalog.Shapes.StatesOf(kind).Current.Version > 1;
+}

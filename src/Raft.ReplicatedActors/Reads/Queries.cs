@@ -1,0 +1,166 @@
+using Google.Protobuf;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Storage.Legacy;
+
+namespace Raft.ReplicatedActors.Reads;
+
+/// <summary>
+/// Runs the queries of a node on committed state, beside the commands and each other. They have objects of their own, so one that
+/// changes the state by mistake changes nothing that is stored, nor what a later query sees. Used on the turn.
+/// </summary>
+/// <param name="scheduler">Where the handlers run.</param>
+/// <param name="store">The group's state.</param>
+/// <param name="maxIdle">The number of objects that are kept.</param>
+internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int maxIdle)
+{
+    /// <summary>The number of queries of one actor that run at the same time. A stuck actor must not take all threads.</summary>
+    public const int MaxRunning = 4;
+
+    /// <summary>The same for asynchronous queries, which need no thread while they wait.</summary>
+    public const int MaxAwaiting = 64;
+
+    /// <summary>The number of queries that can wait for those, except in a burst, and for all actors of the group.</summary>
+    public const int MaxWaiting = 1024;
+    private const int MaxPending = 16_384;
+
+    private readonly ActiveActors _idle = new(maxIdle, scheduler.End);
+    private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, JobQueue<QueryJob>? Waiting)> _busy = [];
+    private int _pending;
+    private long _jobs;
+
+    /// <summary>Learns the kind and the name of a stored actor whose activation for a query would have started a timer.</summary>
+    public Action<ActorKind, string> OnTimersWanted { get; init; } = (_, _) => { };
+
+    public void Begin(Call call, IPendingQuery pending)
+    {
+        if (scheduler.Catalog.FindHandler(call, isCommand: false, store.Version) is { } found) Begin(call, pending, found);
+        else pending.Answer(scheduler.Catalog.Unknown(call, store.Version).ToByteArray());
+    }
+
+    public void Begin(Call call, IPendingQuery pending, (ActorKind Kind, MessageHandler Handler) found)
+    {
+        var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
+        var busy = _busy.GetValueOrDefault(lane);
+        var isFull = busy.Waiting is { IsFull: true } full && (lane.IsAsynchronous || !full.MayExceed(scheduler.Turns, GiveBack));
+        if (_pending == MaxPending || isFull)
+        {
+            pending.Overload();
+            return;
+        }
+
+        _pending++;
+        var job = new QueryJob(this, scheduler, call, lane.Key, found)
+        {
+            Pending = pending,
+            Position = store.Events.EndOf(lane.Key),
+            Version = store.Version,
+            Origin = (++_jobs, store.Time),
+        };
+
+        // The state is the one at which the node may answer; later a snapshot may be half restored.
+        job.Give(store.Actors.Find(lane.Key), instance: null);
+
+        // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
+        var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
+        if (starts) busy.Running++;
+        else (busy.Waiting ??= new JobQueue<QueryJob>(MaxWaiting)).Add(job);
+        _busy[lane] = busy;
+        if (starts) Start(job);
+    }
+
+    /// <summary>The state machine's actor stops.</summary>
+    public void Clear() => _idle.Clear();
+
+    private void Start(QueryJob job)
+    {
+        job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
+        var idle = job.Handler is OwnHandler ? null : _idle.Take(job.Key);
+        if (idle?.FilledFrom is { } source && !source.Span.SequenceEqual((job.Before?.State ?? default).Span))
+        {
+            scheduler.End(idle);
+            idle = null;
+        }
+
+        job.Give(job.Before, idle);
+        scheduler.Start(job);
+    }
+
+    private void GiveBack(QueryJob job)
+    {
+        _pending--;
+        job.Pending.Overload();
+    }
+
+    private void OnEnded(QueryJob job)
+    {
+        scheduler.OnEnded(job);
+        _pending--;
+        job.Outcome.Position = job.Position.ToMark();
+        job.Pending.Answer(job.Outcome.ToByteArray());
+        if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
+        if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
+        else scheduler.End(job.Kept);
+        var lane = (job.Key, job.Handler.IsAsynchronous);
+        var busy = _busy[lane];
+        if (busy.Waiting is { Count: 0 } empty) empty.End();
+        if (busy.Waiting is { Count: > 0 } waiting) Start(waiting.Dequeue());
+        else if (busy.Running == 1) _busy.Remove(lane);
+        else _busy[lane] = (busy.Running - 1, null);
+    }
+
+    private sealed class QueryJob(
+        Queries queries, HandlerScheduler scheduler, Call call, string key, (ActorKind, MessageHandler)? found)
+        : HandlerJob(scheduler, call, key, found)
+    {
+        public required IPendingQuery Pending { get; init; }
+
+        /// <summary>The position among the actor's events of the state that the handler sees.</summary>
+        public EventPosition Position { get; init; }
+
+        /// <summary>Its number on this node, and the log time of the state.</summary>
+        public (long Number, TimeSpan Time) Origin { get; init; }
+
+        /// <summary>Whether the handler has succeeded, and left the collections in the actor's fields as they were.</summary>
+        public bool IsReusable { get; private set; }
+
+        public override CommandContext NewCommandContext() =>
+            new(new LogIndex(Origin.Number), default, Origin.Time, new GroupId($"{Key}@{UtcNow.UtcTicks}"));
+
+        protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
+        {
+            IsReusable = true;
+            if (actor.RequireUnchangedFields is { } check)
+            {
+                actor.OnChangedField = _ => IsReusable = false;
+                check();
+                actor.OnChangedField = null;
+            }
+
+            return new(Outcomes.Done(result));
+        }
+
+        /// <summary>A state is read again for each query, unless no earlier one can have changed it.</summary>
+        protected override void Load(ActorInstance instance, ActorRecord stored)
+        {
+            var (actor, state) = (instance.Actor, stored.State);
+            if (Kind.Factory.Aliases.Length > 0) instance.FilledFrom = state;
+            if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
+            base.Load(instance, stored);
+            var codec = StateCodec.Of(Scheduler.Catalog.Codec);
+            instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
+        }
+
+        protected override void End(Handled handled, ActorInstance? instance)
+        {
+            (Outcome, Kept) = (handled.Outcome, instance);
+            Scheduler.Turns.Post(() => queries.OnEnded(this));
+        }
+    }
+}

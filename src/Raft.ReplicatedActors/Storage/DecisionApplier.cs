@@ -1,0 +1,219 @@
+using Google.Protobuf;
+using Google.Protobuf.Collections;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Storage.Legacy;
+
+namespace Raft.ReplicatedActors.Storage;
+
+/// <summary>Does what a leader has decided, on every node. No handler runs, so the program makes no difference.</summary>
+/// <param name="store">The group's state.</param>
+/// <param name="catalog">The program's actors, only for the names of their messages.</param>
+/// <param name="onReplaced">
+/// Gets this replica's copies from before the version upgrade that an entry replaces by different ones.
+/// </param>
+internal sealed class DecisionApplier(
+    ActorStore store, ActorCatalog catalog, Action<IReadOnlyList<(string Key, ActorRecord Record)>> onReplaced)
+{
+    public required MoveApplier Moves { get; init; }
+
+    /// <summary>Keeps a part. Those of a decision follow each other, so any others are left from one that never ended.</summary>
+    public void Stage(DecisionPart part)
+    {
+        if (store.Parts is [var first, ..] && (first.Term, first.Number) != (part.Term, part.Number)) store.Parts.Clear();
+        store.Parts.Add(part);
+    }
+
+    /// <summary>Applies a decision completely or not at all.</summary>
+    /// <param name="context">Its place in the log. It is void if the decision rests on something that is not so.</param>
+    /// <param name="entry">The decision, or the end of its parts.</param>
+    /// <param name="answer">The answer for the client.</param>
+    /// <returns>Whether the decision took effect.</returns>
+    public bool Apply(CommandContext context, Decision entry, out ReadOnlyMemory<byte> answer)
+    {
+        var decision = entry.BytesInParts == 0 ? entry : Assemble(entry);
+        store.Parts.Clear();
+        store.Calls.Expire(context.Time);
+        store.Events.Expire(context.Time);
+        answer = default;
+        if (decision is { Resync: not null }) return Resync(context, decision);
+        if (decision is { Detach: not null }) return Detach(context, decision);
+        if (decision is { Shapes.Count: > 0 }) return Record(decision.Shapes);
+        var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
+        if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
+            || !IsInOrder(decision.Changes[^1], envelope))
+        {
+            context.IsVoid = true;
+            return false;
+        }
+
+        if (decision.Date > 0) store.OnDecidedAt(decision.Date);
+        if (!decision.Attempt.IsEmpty) store.Attempts.Remove(ReceivedMessages.IdOf(decision.Attempt));
+        if (envelope is not null && Receive(context, envelope, decision) is { } first)
+        {
+            answer = first.ToByteArray();
+            return false;
+        }
+
+        var outcome = (Outcome.OutcomeOneofCase)decision.OutcomeCase;
+        for (var i = 0; i < decision.Changes.Count; i++)
+            Apply(context, decision.Changes[i], i == decision.Changes.Count - 1 ? envelope : InTransaction, outcome);
+        for (var i = 0; i < decision.Effects.Count; i++) context.Emit(decision.Effects[i].Memory);
+        answer = decision.Outcome.Memory;
+        return true;
+    }
+
+    /// <summary>Stands for the sender of a call within a transaction.</summary>
+    private static Call InTransaction { get; } = new() { Caller = new Caller() };
+
+    /// <summary>Only its own leader knew which deletions precede the entry.</summary>
+    private bool Resync(CommandContext context, Decision decision)
+    {
+        if (context.Term.Value != decision.Term || decision.Resync.First != store.ResyncFrom) return false;
+        if (ReplicaResync.Apply(store, decision) is { Count: > 0 } replaced) onReplaced(replaced);
+        return true;
+    }
+
+    /// <summary>Only its own leader knew which actors the entries before it create.</summary>
+    private bool Detach(CommandContext context, Decision decision)
+    {
+        if (context.Term.Value != decision.Term) return false;
+        Moves.Detach(context, decision.Detach);
+        return true;
+    }
+
+    private bool Record(RepeatedField<StoredShape> shapes)
+    {
+        for (var i = 0; i < shapes.Count; i++) store.Shapes.Record(shapes[i]);
+        return true;
+    }
+
+    private Decision? Assemble(Decision end)
+    {
+        if (store.Parts is not [var first, ..] || (first.Term, first.Number) != (end.Term, end.Number)) return null;
+        if (store.Parts.Sum(part => (long)part.Bytes.Length) != end.BytesInParts) return null;
+        return Entries.ParseCommand(Entries.Join([.. store.Parts.Select(part => part.Bytes)]))?.Decision;
+    }
+
+    private bool HasBases(Decision decision)
+    {
+        for (var i = 0; i < decision.Changes.Count; i++)
+        {
+            var change = decision.Changes[i];
+            if (change.Follows) continue;
+            if ((store.Actors.Find(ActorKey.Of(change.Kind, change.Name))?.Revision ?? 0) != change.BaseRevision) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>The decision of the previous message may have been lost, and an operator may have discarded this one.</summary>
+    private bool IsInOrder(ActorChange change, Call? envelope) => change.Inbox?.Tried is { } tried
+        ? store.Inboxes.IsFirst(ActorKey.Of(change.Kind, change.Name), tried)
+        : envelope is null || store.Received.HasPredecessorOf(envelope);
+
+    /// <summary>Remembers a command of an actor.</summary>
+    /// <returns>The answer if it has come before, or comes too late; otherwise null.</returns>
+    private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
+    {
+        if (store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) return Outcomes.Done(default);
+        if (envelope.Delivered is { } span) store.Received.OnDelivered(envelope.Source, span);
+        if (store.Calls.AnswerTo(envelope) is { } first) return first;
+        var actor = store.Slots.IsPrepared ? ActorKey.Of(decision.Changes[^1].Kind, decision.Changes[^1].Name) : "";
+        if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time, actor);
+        return null;
+    }
+
+    private void Apply(CommandContext context, ActorChange change, Call? sender, Outcome.OutcomeOneofCase outcome)
+    {
+        var key = ActorKey.Of(change.Kind, change.Name);
+        var exists = store.Actors.TryGetValue(ref key, out var record);
+        var type = catalog.Find(change.Kind)?.Find(change.Type)?.Name ?? change.Type;
+        context.CommandType = type;
+
+        // A reminder that was replaced or removed after its command was sent has reached no handler.
+        var isOutdated = sender is { Reminder.Length: > 0 } && change.Fired.Length == 0 && change.Inbox is null;
+        if (!isOutdated && change.Inbox?.Kept is not { Status: InboxStatus.Queued })
+            store.Recent.Add(context, key, type, sender, outcome);
+        if (change.StateCase == ActorChange.StateOneofCase.None) store.Newest = (key, exists ? record : null);
+        else Apply(context, key, change, exists ? record : null);
+        if (change.Inbox is { } inbox) store.Inboxes.Apply(key, inbox);
+    }
+
+    private void Apply(CommandContext context, string key, ActorChange change, ActorRecord? before)
+    {
+        var (exists, record) = (before is not null, before.GetValueOrDefault());
+        if (exists && record.Revision == 0 && record.Hash() != change.BaseHash) onReplaced([(key, record)]);
+        Record(change.Shapes);
+        record = Perform(context, change, Revise(change, record));
+        for (var i = 0; i < change.Steps.Count; i++) EndRetries(key, change.Steps[i]);
+        if (change.Events is { } events) store.Events.Publish(key, events, context);
+        store.Newest = (key, change.IsDeleted ? null : record);
+        if (change.IsDeleted)
+        {
+            foreach (var reminder in record.Reminders ?? []) context.Withdraw(reminder.Effect);
+            store.Actors.Remove(change.Kind, key);
+            store.Events.OnDeleted(key);
+            store.Inboxes.OnDeleted(key);
+            return;
+        }
+
+        store.Actors.Set(change.Kind, key, record);
+        if (!exists) store.OnCreated(change.Kind, change.Name);
+    }
+
+    private void EndRetries(string key, ActorStep step)
+    {
+        if (step.StepCase != ActorStep.StepOneofCase.Emit)
+            store.Inboxes.OnCancelled(key, step.Remind?.Reminder ?? step.RemindAt?.Name ?? step.CancelReminder);
+    }
+
+    private static ActorRecord Revise(ActorChange change, ActorRecord before)
+    {
+        var state = change.StateCase switch
+        {
+            ActorChange.StateOneofCase.Whole => change.Whole.Memory,
+            ActorChange.StateOneofCase.Delta => StateDelta.Apply(before.State, change.Delta.Memory),
+            _ => before.State,
+        };
+        var after = before with { State = state, Revision = change.BaseRevision + 1 };
+        if (change.HasShape) after = after with { Shape = change.Shape };
+        return change.BaseRevision > 0 || change.IsDeleted ? after : after with { Reminders = Reminder.AllOf(change.Reminders) };
+    }
+
+    private static ActorRecord Perform(CommandContext context, ActorChange change, ActorRecord record)
+    {
+        if (change.Fired.Length > 0) record = record.Without(change.Fired);
+        for (var i = 0; i < change.Steps.Count; i++)
+        {
+            var step = change.Steps[i];
+            switch (step.StepCase)
+            {
+                case ActorStep.StepOneofCase.Emit: context.Emit(step.Emit.Memory); break;
+                case ActorStep.StepOneofCase.Remind:
+                    var (name, delay) = (step.Remind.Reminder, TimeSpan.FromMilliseconds(step.Remind.Delay));
+                    record = Cancel(context, record, name);
+                    var effect = context.Emit(step.Remind.Effect.Memory, delay);
+                    record = record.With(new Reminder(name, effect, context.Time + delay) { Shape = step.Shape });
+                    break;
+                case ActorStep.StepOneofCase.RemindAt:
+                    record = Cancel(context, record, step.RemindAt.Name)
+                        .With(new Reminder(step.RemindAt.Name, context.NewGuid(), Due: null) { Dated = step.RemindAt });
+                    break;
+                case ActorStep.StepOneofCase.CancelReminder: record = Cancel(context, record, step.CancelReminder); break;
+                default: throw new InvalidOperationException("a newer release has decided the command; start that release");
+            }
+        }
+
+        return record;
+    }
+
+    private static ActorRecord Cancel(CommandContext context, ActorRecord record, string reminder)
+    {
+        if (record.EffectOf(reminder) is not { } effect) return record;
+        context.Withdraw(effect);
+        return record.Without(reminder);
+    }
+}

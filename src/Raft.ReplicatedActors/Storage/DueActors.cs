@@ -1,0 +1,57 @@
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Storage;
+
+/// <summary>
+/// The actors that have reminders with a date or messages to try again, ordered by the first date. Every node keeps it up to
+/// date, so a new leader need not look at all actors.
+/// </summary>
+internal sealed class DueActors(StateTables tables)
+{
+    private const char OfReminders = '0';
+    private const char OfInbox = '1';
+
+    /// <summary>By date, kind of work and actor.</summary>
+    private readonly StoredMap<bool> _actors = tables.Add(ActorTables.Due, RowFormats.None);
+
+    /// <summary>An actor can appear twice: for its reminders, and for its inbox.</summary>
+    public IEnumerable<DueActor> All => _actors.KeysIn(KeyRange.All).Select(static key =>
+        new DueActor(RowKey.NumberIn(key), key[(RowKey.NumberLength + 1)..], key[RowKey.NumberLength] == OfInbox));
+
+    /// <summary>Whether an actor has got another date since the leader last looked.</summary>
+    public bool HasChanged { get; set; }
+
+    /// <summary>The size of all reminders with a date.</summary>
+    public long Bytes { get; set; }
+
+    public void Replace(string key, IReadOnlyList<Reminder>? before, IReadOnlyList<Reminder>? after)
+    {
+        if (ReferenceEquals(before, after)) return;
+        Bytes += BytesOf(after) - BytesOf(before);
+        Move(key, OfReminders, FirstOf(before), FirstOf(after));
+    }
+
+    /// <summary>The next attempt in an actor's inbox has another date; null stands for none.</summary>
+    public void ReplaceInbox(string key, long? before, long? after) => Move(key, OfInbox, before, after);
+
+    private void Move(string key, char work, long? before, long? after)
+    {
+        HasChanged |= after is not null;
+        if (before == after) return;
+        if (before is { } former) _actors.Remove(RowKey.Of(former) + work + key);
+        if (after is { } first) _actors.Set(RowKey.Of(first) + work + key, true);
+    }
+
+    private static long BytesOf(IReadOnlyList<Reminder>? reminders) =>
+        reminders?.Sum(reminder => (long)(reminder.Dated?.CalculateSize() ?? 0)) ?? 0;
+
+    private static long? FirstOf(IReadOnlyList<Reminder>? reminders) =>
+        reminders?.Min(reminder => reminder.Dated is { Subscriber: "", Publisher: "" } dated ? dated.Due : (long?)null);
+}
+
+/// <summary>An actor that has work at a date.</summary>
+/// <param name="Due">The date, as Unix time in milliseconds.</param>
+/// <param name="Key">The actor's key.</param>
+/// <param name="IsInbox">Whether the work is a message in its inbox; otherwise it is a reminder.</param>
+internal readonly record struct DueActor(long Due, string Key, bool IsInbox);
