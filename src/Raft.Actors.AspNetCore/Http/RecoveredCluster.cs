@@ -6,8 +6,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
-/// Keeps a client with one execution of a recovery (docs/design/lost-journals.md). A response of a recovered cluster names it,
-/// and the client repeats that in its requests. Any other cluster serves them, so clients outlast a later recovery or restore.
+/// Running one recovery twice makes two clusters, and a client must not switch between them (docs/design/lost-journals.md). So a
+/// recovered cluster names itself in its responses, the client repeats that name, and the other of the two refuses the request.
+/// Any further cluster serves the request, so that clients outlast a later recovery or restore.
 /// </summary>
 /// <param name="group">The group.</param>
 internal sealed class RecoveredCluster(Func<IRaftGroup> group)

@@ -45,6 +45,8 @@ internal sealed class ServiceSettings
         if (isComplete) Check(read);
         if (Data.StartsWith(Path.Combine(root, "wwwroot"), StringComparison.OrdinalIgnoreCase))
             read.Warnings.Add("Raft:Data is below wwwroot, from where the application may serve all data and keys. Move it.");
+        if (read.IsEmpty("Data") && !IsClient)
+            read.Warnings.Add($"Raft:Data is empty, so the data goes to {Data}. In a container, that ends with the container.");
         Warnings = read.Warnings;
     }
 

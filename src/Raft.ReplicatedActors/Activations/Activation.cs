@@ -39,7 +39,7 @@ internal sealed class Activation
     /// <summary>Whether its slot is leaving the group, so that nothing that its handlers do counts.</summary>
     public bool IsEvicted { get; set; }
 
-    /// <summary>Its timers, by their names; null for none.</summary>
+    /// <summary>The actor's timers, by their names; null for none.</summary>
     public Dictionary<string, ActivationTimer>? Timers { get; set; }
 
     /// <summary>Whether a decision that is not applied yet starts or stops timers, so that ticks must wait for it.</summary>

@@ -75,7 +75,7 @@ internal sealed class ActorJob(
     /// <summary>The id of a message that can come twice; otherwise empty.</summary>
     public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
 
-    /// <summary>The same for each run of the command, on any leader. The ids of its calls derive from it.</summary>
+    /// <summary>Names the command in each of its runs, on any leader. The ids of its calls derive from this.</summary>
     public string? Identity { get; set; }
 
     /// <summary>The actor's slot. It runs the program's function.</summary>
@@ -191,10 +191,10 @@ internal sealed class ActorJob(
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }
 
-    /// <summary>A field may refer to the state, so the object keeps its state as long as that equals the stored one.</summary>
+    /// <summary>An object with a field that refers to its state keeps that state, as long as it equals the stored one.</summary>
     protected override void Load(ActorInstance instance, ActorRecord stored)
     {
-        if (!instance.IsActivated || Kind.Factory.Aliases.Length == 0 || !Holds(instance.Actor, stored))
+        if (!instance.IsActivated || !StateAliases.Exist(Kind.Factory.Aliases, instance.Actor) || !Holds(instance.Actor, stored))
             base.Load(instance, stored);
     }
 

@@ -194,7 +194,7 @@ internal sealed class CommandSequencer
     }
 
     /// <summary>A decision of this term has reached the state machine, or never will.</summary>
-    /// <param name="number">Its number.</param>
+    /// <param name="number">The decision's number.</param>
     /// <param name="isApplied">Whether it has taken effect.</param>
     public void OnSettled(long number, bool isApplied)
     {

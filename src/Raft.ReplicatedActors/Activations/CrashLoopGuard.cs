@@ -193,12 +193,12 @@ internal sealed class CrashLoopGuard(
 /// <summary>What becomes of the next job of an actor.</summary>
 internal enum Verdict
 {
-    /// <summary>It runs, or fails if it has a <see cref="ActorJob.Refusal"/>.</summary>
+    /// <summary>The job runs, or fails if it has a <see cref="ActorJob.Refusal"/>.</summary>
     GoOn,
 
-    /// <summary>It stays at the head of the queue.</summary>
+    /// <summary>The job stays at the head of the queue.</summary>
     Wait,
 
-    /// <summary>It leaves the queue without an effect, and whoever sent it tries again later.</summary>
+    /// <summary>The job leaves the queue without an effect, and whoever sent it tries again later.</summary>
     PutOff,
 }

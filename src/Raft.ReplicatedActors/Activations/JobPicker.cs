@@ -11,7 +11,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="scheduler">Runs the handlers.</param>
 /// <param name="store">The group's state.</param>
 /// <param name="locks">The term's transactions.</param>
-/// <param name="unsettled">Its decisions that are not applied yet.</param>
+/// <param name="unsettled">The term's decisions that are not applied yet.</param>
 /// <param name="reminders">Fires again what was given back.</param>
 internal sealed class JobPicker(
     CommandSequencer sequencer, HandlerScheduler scheduler, ActorStore store, TransactionLocks locks, UnsettledJobs unsettled,

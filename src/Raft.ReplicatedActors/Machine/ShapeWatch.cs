@@ -11,7 +11,7 @@ namespace Raft.ReplicatedActors.Machine;
 /// </summary>
 /// <param name="scheduler">The program and the process.</param>
 /// <param name="shapes">The group's shapes.</param>
-/// <param name="inboxes">Its failed messages.</param>
+/// <param name="inboxes">The group's failed messages.</param>
 internal sealed class ShapeWatch(HandlerScheduler scheduler, GroupShapes shapes, Inboxes inboxes)
 {
     /// <summary>A replica that replays its log passes through data that it no longer has.</summary>

@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Moves;
 /// <param name="catalog">The program's actors.</param>
 /// <param name="turns">The state machine's turns.</param>
 /// <param name="limits">The limits.</param>
-/// <param name="before">It leaves out this slot and all later ones.</param>
+/// <param name="before">The index leaves out this slot and all later ones.</param>
 internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMachineTurns turns, MoveLimits limits, int before)
 {
     private const int KeysPerTurn = 2048;

@@ -23,7 +23,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     /// <summary>The number of queries of one actor that run at the same time. A stuck actor must not take all threads.</summary>
     public const int MaxRunning = 4;
 
-    /// <summary>The same for asynchronous queries, which need no thread while they wait.</summary>
+    /// <summary>The limit for asynchronous queries, which need no thread while they wait.</summary>
     public const int MaxAwaiting = 64;
 
     /// <summary>The number of queries that can wait for those, except in a burst, and for all actors of the group.</summary>
@@ -124,7 +124,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>The position among the actor's events of the state that the handler sees.</summary>
         public EventPosition Position { get; init; }
 
-        /// <summary>Its number on this node, and the log time of the state.</summary>
+        /// <summary>Returns the query's number on this replica, and the log time of the state.</summary>
         public (long Number, TimeSpan Time) Origin { get; init; }
 
         /// <summary>Whether the handler has succeeded, and left the collections in the actor's fields as they were.</summary>

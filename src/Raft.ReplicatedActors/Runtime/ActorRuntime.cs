@@ -118,6 +118,7 @@ internal sealed class ActorRuntime : ISetHost
             LatestFormat = _actors.LatestFormat,
             OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, name, why)),
             OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, name)),
+            OnLateWork = late => _process.OnLateWork(late, name),
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client),
             Hold = HoldOf(number),

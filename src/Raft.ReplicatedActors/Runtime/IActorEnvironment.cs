@@ -32,6 +32,9 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>A handler of an actor has thrown.</summary>
     void OnHandlerFailed(Exception failure, string actor);
 
+    /// <summary>Work has outlived its handler, and has used the actor.</summary>
+    void OnLateWork(Exception late, string group);
+
     /// <summary>Returns what sends the calls of handlers through the process's client.</summary>
     IActorCalls CallsOfHandlers(ActorClient client);
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.ObjectModel;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
@@ -33,8 +34,18 @@ internal static class Doubts
     {
         var extensions = json.Properties.FirstOrDefault(one => one is { IsExtensionData: true, AttributeProvider: not null });
         if (extensions?.Get is not { } get) return null;
+        var names = json.Properties.Where(one => one != extensions).Select(one => one.Name)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return value =>
         {
+            var keys = get(value) switch
+            {
+                IDictionary<string, JsonElement> elements => elements.Keys,
+                IDictionary<string, object?> objects => objects.Keys,
+                var other => (other as IDictionary<string, JsonNode?>)?.Keys ?? [],
+            };
+            // Such a key would be read into the member.
+            if (keys.Any(names.Contains)) JsonOutput.Doubt();
             foreach (var (key, item) in get(value) as IDictionary<string, object?> ?? ReadOnlyDictionary<string, object?>.Empty)
             {
                 if (item is not (null or JsonElement))

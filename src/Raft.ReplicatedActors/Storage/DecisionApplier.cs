@@ -27,7 +27,7 @@ internal sealed class DecisionApplier(
     }
 
     /// <summary>Applies a decision completely or not at all.</summary>
-    /// <param name="context">Its place in the log. It is void if the decision rests on something that is not so.</param>
+    /// <param name="context">The decision's entry. This marks it void if the decision builds on another state.</param>
     /// <param name="entry">The decision, or the end of its parts.</param>
     /// <param name="answer">The answer for the client.</param>
     /// <returns>Whether the decision took effect.</returns>

@@ -96,6 +96,7 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
 
     public void OnHandlerFailed(Exception failure, string actor) => _workload.OnFailure(failure, actor);
 
+    public void OnLateWork(Exception late, string group) => _workload.OnFailure(late, group);
     /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
     public IActorCalls CallsOfHandlers(ActorClient client) => this;
 

@@ -69,7 +69,10 @@ internal sealed class PendingQueries(
         (_replies ??= new ReplyBatches(replyAs, settings.MaxAppendBytes)).Add(pending.Client, reply);
     }
 
-    /// <summary>Its answer names the index at its beginning, which the answer reflects in any case.</summary>
+    /// <summary>
+    /// A query that is answered later. The reply names the index that was applied when the query began; the answer reflects that
+    /// entry, and perhaps later ones.
+    /// </summary>
     private sealed class PendingQuery(PendingQueries all, IActorRef client, long requestId, LogIndex index) : IPendingQuery
     {
         public IActorRef Client => client;

@@ -39,17 +39,17 @@ internal sealed class StoreCommitter
     private readonly IActorRef _node;
     private readonly ILoggingAdapter _log;
     private readonly IDisposable _share;
-    private (IOrderedStore Store, StoreUpkeep Upkeep, StoreRoom Room)? _open;
+    private AttachedStore? _open;
     private long _id;
     private LogPoint _last;
     private LogIndex _committed;
     private long _startBytes;
     private long _stateBytes;
 
-    /// <summary>The bytes of a snapshot that are restored and that are left; null while the state is whole.</summary>
-    private (long Done, long Left)? _restoring;
+    /// <summary>Null while the state is whole.</summary>
+    private RestoreProgress? _restoring;
     private PendingCommit? _commit;
-    private (long Capture, LogIndex Index)? _checkpoint;
+    private AwaitedCheckpoint? _checkpoint;
     private ICancelable? _removalsTimer;
     private ICancelable? _tailPause;
     private ICancelable? _roomTimer;
@@ -81,6 +81,13 @@ internal sealed class StoreCommitter
     /// <summary>Whether the state machine should get no more until a commit has ended.</summary>
     public bool IsFull => (_open is not null || _arriving is not null) && !_isRefused && Buffered / MaxBuffers >= Limit;
 
+    private CommitPhase Phase =>
+        _isRefused ? CommitPhase.Refused
+        : _commit is not null ? CommitPhase.Committing
+        : _roomTimer is not null ? CommitPhase.WaitingForRoom
+        : _restoring is { Done: 0 } ? CommitPhase.WaitingForRows
+        : CommitPhase.Ready;
+
     private long Buffered => _machine.Tables.BufferedBytes;
 
     /// <summary>Each commit writes the whole head, so it waits for at least as many bytes of rows.</summary>
@@ -98,7 +105,7 @@ internal sealed class StoreCommitter
         Attach(store);
         _machine.Resume(new Totals(record.Totals));
         (_last, _startBytes) = (record.LastEntry(), record.StartBytes);
-        if (record.RestoredBytes > 0) _restoring = (record.RestoredBytes, 0);
+        if (record.RestoredBytes > 0) _restoring = new(record.RestoredBytes, Left: 0);
         else _committed = _last.Index;
         OnStored(record, reclaimed: 0);
     }
@@ -120,7 +127,7 @@ internal sealed class StoreCommitter
     public bool TryBeginCheckpoint(long capture)
     {
         if (_isRefused || !IsLarge || (_open is null && !TryCreate())) return false;
-        _checkpoint = (capture, _last.Index);
+        _checkpoint = new(capture, _last.Index);
         if (_lacksRoom) FailCheckpoint();
         Continue();
         return true;
@@ -133,7 +140,7 @@ internal sealed class StoreCommitter
         var isAwaited = _checkpoint is not null;
         (_id, _last, _committed, _startBytes) = (target.Store, target.Last, LogIndex.Zero, 0);
         (_commit, _checkpoint, _isWanted, _isRefused) = (null, null, false, false);
-        (_restoring, _arriving) = ((0, target.Length), target.IsArriving ? target.Cluster : null);
+        (_restoring, _arriving) = (new(Done: 0, target.Length), target.IsArriving ? target.Cluster : null);
         return isAwaited;
     }
 
@@ -142,7 +149,7 @@ internal sealed class StoreCommitter
     /// </summary>
     public void OnPartRestored(long bytes, RestoreTarget target)
     {
-        _restoring = (bytes, target.Length - bytes);
+        _restoring = new(bytes, target.Length - bytes);
         Continue();
     }
 
@@ -176,7 +183,7 @@ internal sealed class StoreCommitter
 
     private void Continue()
     {
-        if (_commit is not null || _roomTimer is not null || _isRefused || _restoring is { Done: 0 }) return;
+        if (Phase != CommitPhase.Ready) return;
         if (_checkpoint is var (capture, index) && _committed >= index)
         {
             _checkpoint = null;
@@ -307,7 +314,7 @@ internal sealed class StoreCommitter
     private void Attach(IOrderedStore store)
     {
         var room = new StoreRoom(_setup.Folder, store);
-        (_open, _id) = ((store, new StoreUpkeep(store, room, _turns, _setup.Folder.ScrubPause), room), store.Id);
+        (_open, _id) = (new(store, new StoreUpkeep(store, room, _turns, _setup.Folder.ScrubPause), room), store.Id);
         _machine.Tables.Cache.MaxBytes = _setup.Folder.BufferBytes;
         _machine.Tables.Attach(store);
     }
@@ -318,4 +325,31 @@ internal sealed class StoreCommitter
         _open?.Store.Dispose();
         (_open, _commit) = (null, null);
     }
+
+    /// <summary>Whether a commit can begin, or why not.</summary>
+    private enum CommitPhase
+    {
+        Ready,
+
+        /// <summary>A commit waits for the node's consent, or is being written.</summary>
+        Committing,
+
+        /// <summary>The disk is full, and a timer looks at it again.</summary>
+        WaitingForRoom,
+
+        /// <summary>A snapshot is being restored, and no part of it can be committed yet.</summary>
+        WaitingForRows,
+
+        /// <summary>The node has refused a commit, or no store can be made. Only the restore of a snapshot ends that.</summary>
+        Refused,
+    }
+
+    /// <summary>The store in use, with what merges its files and what measures its disk.</summary>
+    private readonly record struct AttachedStore(IOrderedStore Store, StoreUpkeep Upkeep, StoreRoom Room);
+
+    /// <summary>The bytes of a snapshot that are restored, and those that are left.</summary>
+    private readonly record struct RestoreProgress(long Done, long Left);
+
+    /// <summary>A checkpoint that the node gets as soon as the state up to an index is committed.</summary>
+    private readonly record struct AwaitedCheckpoint(long Capture, LogIndex Index);
 }

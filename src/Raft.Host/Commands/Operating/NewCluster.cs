@@ -11,15 +11,15 @@ namespace Raft.Host.Commands.Operating;
 
 /// <summary>The cluster with which <c>raft recover</c> or <c>raft restore</c> replaces an old one.</summary>
 /// <param name="folder">The data folder of its first voter.</param>
-/// <param name="groups">Its groups.</param>
-/// <param name="plan">Its id, its other members and its floor.</param>
+/// <param name="groups">The groups that the new cluster continues.</param>
+/// <param name="plan">The new cluster's id, its further members, and the index and term above which it begins.</param>
 /// <param name="output">Receives what was done.</param>
 internal sealed class NewCluster(OfflineFolder folder, GroupJournal[] groups, ClusterRecovery plan, TextWriter output)
 {
     private IReadOnlyList<NodeId> _setAside = [];
 
     /// <summary>Describes a new cluster, for which the id in the nodes' settings stays valid.</summary>
-    /// <param name="floor">The operator's floor.</param>
+    /// <param name="floor">The index and term above which the operator wants it to begin, because of fencing tokens.</param>
     /// <param name="variables">The variables of the node.</param>
     /// <param name="former">The groups that it continues; none for a backup, whose cluster may still run elsewhere.</param>
     /// <exception cref="CommandFailedException">The clock is wrong.</exception>

@@ -86,7 +86,7 @@ internal sealed class CallHold : IHeldCalls
         lock (_lock) (_hasTerm, _mayHavePredecessor, _cutoff) = (true, mayHavePredecessor, cutoff);
     }
 
-    /// <summary>That entry is applied.</summary>
+    /// <summary>The entry of <see cref="CutOff"/> is applied.</summary>
     public void OnCutOff() => _isCutOff = true;
 
     /// <summary>A command is queued. If its actor's handler waits for the hold, that one must now go on.</summary>

@@ -10,7 +10,7 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// call is refused before it has begun. Used on the turn, for one term.
 /// </summary>
 /// <param name="sequencer">The leader's term.</param>
-/// <param name="locks">Its transactions.</param>
+/// <param name="locks">The term's transactions.</param>
 /// <param name="host">What the process provides.</param>
 /// <param name="turns">The state machine's turns.</param>
 internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks locks, ActorHost host, IStateMachineTurns turns)

@@ -20,7 +20,7 @@ internal static class Changes
     /// <summary>Returns the change of a handler that has succeeded.</summary>
     /// <param name="job">The handler's job.</param>
     /// <param name="state">The new state.</param>
-    /// <param name="shape">Its shape.</param>
+    /// <param name="shape">The shape of that state.</param>
     /// <param name="context">The handler's context, which is closed from here on; null if it has none.</param>
     /// <exception cref="ActorDefinitionException">The change is too large.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative or too long.</exception>

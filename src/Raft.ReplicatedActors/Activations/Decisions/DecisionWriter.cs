@@ -20,7 +20,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     /// <returns>Whether it has parts.</returns>
     public bool Append(ActorJob job) => Append(DecisionOf(job), job.Command);
 
-    /// <summary>The same for any decision, which has its term and number.</summary>
+    /// <summary>Appends a decision that already has its term and number.</summary>
     public bool Append(Decision decision, IPendingCommand? command)
     {
         var entry = NewEntry();

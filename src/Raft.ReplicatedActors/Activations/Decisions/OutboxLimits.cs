@@ -44,7 +44,7 @@ internal sealed class OutboxLimits
     public bool HasMessages(string sender, string receiver) =>
         _lanes.Bytes > 0 && _lanes.Of(Lanes.Between(sender, receiver)).Count > 0;
 
-    /// <summary>It is not the handler's own refusal, so a message or reminder that runs into it is tried again.</summary>
+    /// <summary>A full outbox is not the handler's own refusal, so a message or reminder is tried again.</summary>
     private static Exception Full(string what) =>
         Outcomes.CallRefused($"{what}: try again later, and look for failed messages and effects.").ToException();
 

@@ -45,6 +45,9 @@ internal sealed record ActorHost
     /// <summary>Learns of a collection in a field that a command has changed, as release 0.2 allowed; on any thread.</summary>
     public Action<string> OnUnstoredField { get; init; } = _ => { };
 
+    /// <summary>Learns of work that has outlived its handler and used the actor; on any thread.</summary>
+    public Action<Exception> OnLateWork { get; init; } = _ => { };
+
     /// <summary>Gets this node's copies of actors that the leader's have replaced, before any snapshot lacks them.</summary>
     public Action<IReadOnlyList<(string Key, ActorRecord Record)>> OnReplaced { get; init; } = _ => { };
 

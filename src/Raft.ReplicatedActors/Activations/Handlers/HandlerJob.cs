@@ -96,7 +96,7 @@ internal abstract class HandlerJob(
 
     public bool WantsTimers { get; set; }
 
-    public Action<Exception> OnLateWork => scheduler.OnLateWork;
+    public Action<Exception> OnLateWork => Host.OnLateWork;
 
     public ActorAddress? Sender => (call.Chain.Count > 0 ? call.Chain[^1] : call.Sender) is { Length: > 0 } sender
         && ActorKey.Parse(sender) is var (kind, name)

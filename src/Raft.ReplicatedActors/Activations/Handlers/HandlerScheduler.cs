@@ -38,8 +38,6 @@ internal sealed class HandlerScheduler(
 
     public Action<Exception, string> OnFailure => onFailure;
 
-    public Action<Exception> OnLateWork { get; } = late => ActorLog.LateWork(host.Log, late, host.Name);
-
     public Action<string> OnFieldsReset { get; } = ActorLog.OnceEach(why => ActorLog.FieldsReset(host.Log, why));
 
     public void Start(HandlerJob job)

@@ -13,7 +13,7 @@ internal interface IHandlerRunner
     void Run(HandlerJob job);
 
     /// <summary>Runs something that may continue in the user's code: a reply, a cancellation, a disposal.</summary>
-    /// <param name="action">It does not throw.</param>
+    /// <param name="action">The work, which must not throw.</param>
     void Resume(Action action);
 
     /// <summary>Says why no handler of an actor may start now, as a sentence for its caller; null if one may.</summary>

@@ -187,6 +187,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         }
 
         _audit.OnCommitted(context.Index.Value, changed);
+        _press.HasMovedWithoutOrder |= machine.Format < Formats.Inboxes && machine.Slots.Outgoing is not null;
         _mail.OnCommitted(Group.Number, isFirstGroup: Group.Number < Catalog.Groups, machine);
     }
 

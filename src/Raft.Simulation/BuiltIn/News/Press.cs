@@ -27,6 +27,11 @@ internal sealed class Press(SimulatedGroup group)
 
     public WorkloadRule Rule { get; } = new(Name, group);
 
+    /// <summary>
+    /// Whether slots have left a group before its upgrade. Only an upgraded group hands over the order of calls.
+    /// </summary>
+    public bool HasMovedWithoutOrder { get; set; }
+
     public static ReplicatedActorsOptions AddTo(ReplicatedActorsOptions actors) => actors.Add<Author>().Add<Reader>();
 
     public static bool Has(string kind) => kind is nameof(Author) or nameof(Reader);
@@ -58,7 +63,10 @@ internal sealed class Press(SimulatedGroup group)
         var authors = states.Of<Author, AuthorState>();
         foreach (var (name, reader) in states.Of<Reader, ReaderState>())
         {
-            var problem = reader.Problem ?? reader.Readings.Select(one => one.Author).Union(reader.Since.Keys)
+            var overtaken = reader.Overtaken is { } number && !HasMovedWithoutOrder
+                ? $"a command has overtaken the one-way call {number}"
+                : null;
+            var problem = reader.Problem ?? overtaken ?? reader.Readings.Select(one => one.Author).Union(reader.Since.Keys)
                 .Select(author => ProblemOf(reader, author, authors.GetValueOrDefault(author)?.Written ?? []))
                 .FirstOrDefault(found => found is not null);
             if (!Rule.Holds(problem is null)) Rule.Violated($"{when}, Reader/{name} has got all its messages", problem!);

@@ -28,6 +28,9 @@ internal sealed class ReaderState
     /// <summary>The first thing that was wrong with a call.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>The first one-way call that a later command has overtaken.</summary>
+    public int? Overtaken { get; private set; }
+
     public void Add(Reading reading) => _readings.Add(reading);
 
     public void Expect(int number, string? tenant)
@@ -36,8 +39,7 @@ internal sealed class ReaderState
         if (tenant != Press.TenantOf(number)) Problem ??= $"the one-way call {number} came for the tenant '{tenant}'";
     }
 
-    public void Receive(int number) =>
-        Problem ??= _expected.Contains(number) ? null : $"a command has overtaken the one-way call {number}";
+    public void Receive(int number) => Overtaken ??= _expected.Contains(number) ? null : number;
 }
 
 /// <param name="Author">The sender.</param>

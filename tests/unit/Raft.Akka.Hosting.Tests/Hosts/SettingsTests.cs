@@ -83,6 +83,10 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void An_empty_data_folder_gets_a_warning_that_names_the_default() =>
+        Assert.StartsWith("Raft:Data is empty, so the data goes to ", Read("Data=").Warnings.Single(), StringComparison.Ordinal);
+
+    [Fact]
     public void An_option_without_a_value_is_refused() =>
         Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:CreateToken"]));
 

@@ -16,6 +16,7 @@ public sealed class LostWorkTests
 
         Task Release();
 
+        Task Leak();
         Task TellTwice(ICounter counter);
 
         Task Count();
@@ -39,8 +40,20 @@ public sealed class LostWorkTests
             var late = await Assert.ThrowsAsync<InvalidOperationException>(() => _background.Work!);
             Assert.Contains("outside its handlers, in work that Start has left running", late.Message, StringComparison.Ordinal);
             Assert.Equal("running", await export.Status());
+            Assert.Contains("has left running", Assert.Single(test.Failures).Message, StringComparison.Ordinal);
         });
 
+    [Fact]
+    public void A_change_between_commands_is_not_stored_by_the_next_one() => Host().Test(async test =>
+    {
+        var export = test.Actors.Get<IExport>("a");
+        await export.Leak();
+
+        _background.Leaked!.Status = "changed";
+        await export.Release();
+
+        Assert.Equal("", await export.Status());
+    });
     [Fact]
     public void A_function_that_makes_two_calls_sends_neither() => Host().Test(async test =>
     {
@@ -72,6 +85,8 @@ public sealed class LostWorkTests
         public TaskCompletionSource Gate { get; } = new();
 
         public Task? Work { get; set; }
+
+        public ExportState? Leaked { get; set; }
     }
 
     public sealed class ExportState
@@ -83,6 +98,12 @@ public sealed class LostWorkTests
 
     public sealed class Export(Background background) : ReplicatedActor<ExportState>, IExport
     {
+        /// <summary>Its type allows it to refer to the state, which it does not.</summary>
+        [NotStored]
+        private readonly List<ExportState> _earlier = [new()];
+
+        public async Task Leak() => (background.Leaked, _earlier[0]) = (State, new());
+
         public async Task Start()
         {
             State.Status = "running";

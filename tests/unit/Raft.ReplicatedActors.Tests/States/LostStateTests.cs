@@ -79,6 +79,10 @@ public sealed class LostStateTests
     }
 
     [Fact]
+    public void Extension_data_that_would_be_read_into_a_member_is_refused() => Assert.Throws<ActorDefinitionException>(
+        () => Codec.Write(new Extensible { Price = 1, More = { ["Price"] = JsonSerializer.SerializeToElement(5) } }));
+
+    [Fact]
     public void A_command_that_changes_a_collection_in_a_field_of_the_actor_fails()
     {
         ActorFields.RequireNoState(typeof(Hoarder));
@@ -175,6 +179,8 @@ public sealed class LostStateTests
 
     private sealed class Extensible
     {
+        public int Price { get; set; }
+
         [JsonExtensionData]
         public Dictionary<string, object> More { get; set; } = [];
     }

@@ -88,7 +88,10 @@ internal sealed class LeaseTable(StateTables tables, KeySpace keys)
                 context,
                 new Lease { Id = context.Index.Value, TimeToLive = TimeSpan.FromMilliseconds(milliseconds), Scope = scope });
 
-    /// <summary>Makes the lease of a put. It is closed from the start, so a change of leader does not extend it.</summary>
+    /// <summary>
+    /// Makes the lease of a put. Only an entry can renew it (see <see cref="Lease.IsOpen"/>), so a new leader knows of all its
+    /// renewals and need not extend it.
+    /// </summary>
     /// <returns>Its id: the entry's index, or an unused negative number if an earlier put of the entry has that.</returns>
     public long AddImplicit(CommandContext context, long milliseconds)
     {
