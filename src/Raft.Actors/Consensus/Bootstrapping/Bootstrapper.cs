@@ -144,6 +144,7 @@ internal sealed class Bootstrapper(
         {
             Joins = node.Settings.IsJoinOn,
             IsAbandoned = WhyAbandoned() is not null,
+            OtherData = node.Settings.Attached.OtherData(),
         };
         object announcement = negotiation.Plan is not { } plan ? presence
             : negotiation.IsPlanner ? new ProposeBootstrap(plan)

@@ -72,9 +72,10 @@ internal sealed class NameConflicts(NodeContext node, IRaftState state, DurableS
     {
         node.Parent.Tell(new StayDown(
             $"{other.From} leads cluster {other.Cluster} of {string.Join(", ", other.Voters)} and has this node as its member, "
-            + $"but this node has bootstrapped cluster {state.Cluster} alone. If it had lost its data, keep a copy of its "
-            + "journal, which has the writes since then, and start it with an empty one. Otherwise correct the address of "
-            + $"{node.Id} in the other cluster, and start this node again"));
+            + $"but this node has bootstrapped cluster {state.Cluster} alone. Data is never merged, so choose one "
+            + "side, and keep copies of the other side's data folders. To keep this node's data, stop all nodes, and start the "
+            + "others with empty folders. To keep the other cluster's, start this node with an empty folder. If the two are "
+            + $"unrelated, correct the address of {node.Id} in the other cluster, and start this node again"));
         node.Stop();
     }
 }

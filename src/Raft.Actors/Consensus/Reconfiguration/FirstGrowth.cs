@@ -13,7 +13,7 @@ namespace Raft.Actors.Reconfiguration;
 internal sealed class FirstGrowth(NodeContext node, IRaftState state)
 {
     private readonly HashSet<NodeId> _empty = [];
-    private readonly Dictionary<NodeId, ClusterId> _occupied = [];
+    private readonly Dictionary<NodeId, string> _occupied = [];
 
     /// <summary>Whether the log has yet to name the further members.</summary>
     public bool IsDue => IsDueFor(node.Settings, state.Members);
@@ -22,7 +22,7 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
     public string? WhyWaits => !IsDue
         ? IsHeldByProcess ? "it has been alone, and its process has yet to learn that no other member has data" : null
         : _occupied.Count > 0
-            ? $"it has the data of cluster {state.Cluster}, and {string.Join(" and ", _occupied.Select(Describe))}. Data is "
+            ? $"it has the data of cluster {state.Cluster}, and {string.Join(" and ", _occupied.Values)}. Data is "
                 + "never merged: keep one node's, and start the others with empty data folders"
         : Others.Where(other => !_empty.Contains(other)).ToArray() is [_, ..] missing
             ? $"it has been alone, and waits for {string.Join(" and ", missing)} to start with the same members and without data"
@@ -44,15 +44,15 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
     public void OnPresence(BootstrapPresence other)
     {
         if (!IsDue || other.Expect != node.Settings.Members.Count || !Others.Contains(other.From.Node)) return;
+        if (other.OtherData == OtherData.Some) OnOccupied(other.From.Node, "has data from before placement");
+        if (other.OtherData != OtherData.None) return;
         _empty.Add(other.From.Node);
         _occupied.Remove(other.From.Node);
     }
 
     public void OnClusterExists(ClusterExists other)
     {
-        if (!IsDue || !Others.Contains(other.From)) return;
-        _empty.Remove(other.From);
-        _occupied[other.From] = other.Cluster;
+        if (IsDue && Others.Contains(other.From)) OnOccupied(other.From, $"that of cluster {other.Cluster}");
     }
 
     /// <summary>Says what the node waits for.</summary>
@@ -64,5 +64,9 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
         return true;
     }
 
-    private static string Describe(KeyValuePair<NodeId, ClusterId> other) => $"{other.Key} that of cluster {other.Value}";
+    private void OnOccupied(NodeId other, string data)
+    {
+        _empty.Remove(other);
+        _occupied[other] = $"{other} {data}";
+    }
 }

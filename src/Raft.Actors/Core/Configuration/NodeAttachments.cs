@@ -24,6 +24,9 @@ internal sealed record NodeAttachments
     /// <summary>Whether a node that has always been alone may campaign.</summary>
     public Func<bool> MayLeadAlone { get; init; } = static () => true;
 
+    /// <inheritdoc cref="BootstrapPresence.OtherData"/>
+    public Func<OtherData> OtherData { get; init; } = static () => Protocol.OtherData.None;
+
     public INodeKeys? Keys { get; init; }
 
     public string HowToSign { get; init; } = RaftSettings.SignLogOption;

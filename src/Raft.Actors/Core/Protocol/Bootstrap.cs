@@ -36,8 +36,20 @@ internal sealed record BootstrapPresence(Incarnation From, int Expect) : Bootstr
 
     /// <summary>Whether the group waits for the sender's recovery to begin it again, so nobody may bootstrap it.</summary>
     public bool IsAbandoned { get; init; }
+
+    /// <summary>In the system group: whether the sender's process has data of other groups.</summary>
+    public OtherData OtherData { get; init; }
 }
 
+/// <summary>
+/// Whether a process with an empty system group has data of other groups, as one that has run without placement.
+/// </summary>
+internal enum OtherData
+{
+    None,
+    NotYetKnown,
+    Some,
+}
 /// <summary>Asks a participant to promise to join a plan.</summary>
 /// <param name="Plan">The plan; its planner is the sender.</param>
 internal sealed record ProposeBootstrap(BootstrapPlan Plan) : BootstrapMessage;

@@ -7,11 +7,17 @@ namespace Raft.Actors.Serialization;
 /// <summary>Messages and events of the bootstrap negotiation.</summary>
 internal static partial class RaftCodec
 {
-    private static BootstrapPresenceMessage ToProto(BootstrapPresence m) =>
-        new() { From = ToProto(m.From), Expect = m.Expect, Joins = m.Joins, IsAbandoned = m.IsAbandoned };
+    private static BootstrapPresenceMessage ToProto(BootstrapPresence m) => new()
+    {
+        From = ToProto(m.From),
+        Expect = m.Expect,
+        Joins = m.Joins,
+        IsAbandoned = m.IsAbandoned,
+        OtherData = (int)m.OtherData,
+    };
 
     private static BootstrapPresence FromProto(BootstrapPresenceMessage p) =>
-        new(Incarnation(p.From), p.Expect) { Joins = p.Joins, IsAbandoned = p.IsAbandoned };
+        new(Incarnation(p.From), p.Expect) { Joins = p.Joins, IsAbandoned = p.IsAbandoned, OtherData = (OtherData)p.OtherData };
 
     private static ProposeBootstrapMessage ToProto(ProposeBootstrap m) => new() { Plan = ToProto(m.Plan) };
 

@@ -67,7 +67,7 @@ internal static class MembersRule
             Subject,
             down.NodeId,
             $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}.",
-            "It retries automatically. See its log for the failure.");
+            "It retries automatically, unless the reason asks for a step of yours. See its log for the failure.");
 
     private static Finding Tolerance(ClusterFacts facts, int well)
     {

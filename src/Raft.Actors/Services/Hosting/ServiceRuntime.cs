@@ -95,7 +95,8 @@ internal sealed class ServiceRuntime
     {
         var settings = new RaftSettings(ConfigOf(named)) { Recovery = _recovery.Of(named) };
         return named == _plan?.System && settings.IsPlacementOn
-            ? settings.CampaigningIf(cluster => _campaigns.Allows(named.Id, cluster))
+            ? settings.Attach(settings.Attached with { OtherData = () => _campaigns.OtherData() })
+                .CampaigningIf(cluster => _campaigns.Allows(named.Id, cluster))
             : settings;
     }
 

@@ -15,6 +15,11 @@ internal sealed class CampaignGate
     private readonly ConcurrentDictionary<GroupId, ClusterId> _newest = new();
     private volatile bool _isOpen;
 
+    /// <summary>
+    /// What the replica of the system group tells one that has been alone, which campaigns only beside empty ones.
+    /// </summary>
+    public Func<OtherData> OtherData { get; set; } = static () => Protocol.OtherData.NotYetKnown;
+
     /// <summary>Returns whether this process's replica of a group may campaign, if it belongs to this cluster.</summary>
     public bool Allows(GroupId group, ClusterId cluster) =>
         _isOpen && !(_newest.TryGetValue(group, out var newest) && newest.Supersedes(cluster));

@@ -2,6 +2,7 @@ using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Planning;
 
@@ -27,6 +28,8 @@ internal sealed class CatalogRuntime
         {
             Campaigns = settings.IsPlacementOn ? campaigns : null,
         };
+        campaigns.OtherData = () =>
+            !_reconciler.HasLooked ? OtherData.NotYetKnown : _reconciler.Running.Any() ? OtherData.Some : OtherData.None;
         Context = new PlannerContext(process, settings, _reconciler.Follower, log);
     }
 

@@ -43,14 +43,15 @@ public sealed class GrowthTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, true)]
-    public async Task Two_nodes_with_data_say_so_serve_nothing_and_keep_it(bool wasPlaced, bool isPlaced)
+    [InlineData(false, false, false)]
+    [InlineData(false, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(true, true, true)]
+    public async Task Two_nodes_with_data_say_so_serve_nothing_and_keep_it(bool wasPlaced, bool secondWasPlaced, bool isPlaced)
     {
         string[] ofSecond = ["NodeId=n2", $"Members=n2=127.0.0.1:{_port + 1}"];
         await using (var sole = await StartAsync(wasPlaced)) await sole.Actors.Get<ICounter>("a").Add(1);
-        await using (var sole = await StartAsync(wasPlaced, ofSecond)) await sole.Actors.Get<ICounter>("a").Add(20);
+        await using (var sole = await StartAsync(secondWasPlaced, ofSecond)) await sole.Actors.Get<ICounter>("a").Add(20);
 
         var nodes = await StartAllAsync(isPlaced, "Client:RequestTimeout=3s", "Actors:StartTimeout=1s");
         await using (Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2])
@@ -59,7 +60,7 @@ public sealed class GrowthTests : IDisposable
             await Assert.ThrowsAnyAsync<RaftClientException>(async () => await n1.Actors.Get<ICounter>("a").Count());
         }
 
-        await using Service first = await StartAsync(wasPlaced), second = await StartAsync(wasPlaced, ofSecond);
+        await using Service first = await StartAsync(wasPlaced), second = await StartAsync(secondWasPlaced, ofSecond);
         Assert.Equal((1, 20), (await first.Actors.Get<ICounter>("a").Count(), await second.Actors.Get<ICounter>("a").Count()));
     }
 
