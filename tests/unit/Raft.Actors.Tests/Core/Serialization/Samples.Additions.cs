@@ -15,6 +15,7 @@ internal static partial class Samples
         RaftRpc Sent(RaftRpc rpc) => rpc with { Journal = append.Journal };
         return
         [
+            First<BootstrapPresence>() with { OtherData = OtherData.Some },
             Sent(new RequestState(Cluster, N2, Term7, part.Last, part.Last with { Index = new(310) }, new LogIndex(305))
             {
                 Ahead = part.Last,

@@ -73,7 +73,7 @@ internal static partial class Samples
     public static IReadOnlyList<object> All { get; } = WithLending(WithStores(
         WithVersions(WithMoves(WithClientMessages(WithRecoveryNumbers(
     [
-        new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true, IsAbandoned = true, OtherData = OtherData.Some },
+        new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true, IsAbandoned = true },
         new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
         Repeated with
         {
