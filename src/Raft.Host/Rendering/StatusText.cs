@@ -20,7 +20,8 @@ internal static class StatusText
             isLed ? Tone.Good : Tone.Warning);
         var learners = node.Learners.Count == 0 ? "" : $", learners {string.Join(", ", node.Learners.Select(Describe))}";
         output.WriteLine(
-            $"cluster {node.ClusterId}, group {node.GroupId}, members {string.Join(", ", node.Members.Select(m => m.NodeId))}"
+            $"cluster {node.ClusterId}, group {node.GroupId}, members "
+            + string.Join(", ", node.Members.Select(m => m.NodeId).Order(StringComparer.Ordinal))
             + learners);
         output.WriteLine(
             $"log: last {node.LastLogIndex} of term {node.LastLogTerm}, on disk {node.DurableIndex}, "
