@@ -188,13 +188,16 @@ internal sealed class ActorJob(
         var states = Catalog.Shapes.StatesOf(Kind);
         var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
         var change = Changes.Of(this, state, shape, context);
+        if (change.IsDeleted && actor.IsAssignedAfterDelete && !Rollback.IsNew(this, state))
+            throw Changes.AfterDelete(this, "assigns a state");
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }
 
     /// <summary>An object with a field that refers to its state keeps that state, as long as it equals the stored one.</summary>
     protected override void Load(ActorInstance instance, ActorRecord stored)
     {
-        if (!instance.IsActivated || !StateAliases.Exist(Kind.Factory.Aliases, instance.Actor) || !Holds(instance.Actor, stored))
+        if (!instance.IsActivated || !Kind.Factory.RefersToState(instance.Actor, Host.Services)
+            || !Holds(instance.Actor, stored))
             base.Load(instance, stored);
     }
 

@@ -271,6 +271,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
                 ? (await QueryAsync(slot, call, recent, cancellationToken).ConfigureAwait(false)).Answer
                 : (await ProposeAsync(slot, call, key, cancellationToken).ConfigureAwait(false)).Result;
             var outcome = Outcome.Parser.ParseFrom(answer.Span);
+            if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
+                await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
         catch (Exception e)
@@ -281,6 +283,14 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
         meter.End(started, failure: null);
         return result;
+    }
+
+    /// <summary>A repeated key is answered without the handler, and so without the filters that stand before it.</summary>
+    private async Task AuthorizeAsync(int slot, Call call, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { Authorize = call }.ToByteArray();
+        var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);
+        _ = Outcomes.ResultOf((await asked.ConfigureAwait(false)).Answer);
     }
 
     /// <summary>Once a group has had a leader, the other nodes are there, and elections take their usual time.</summary>

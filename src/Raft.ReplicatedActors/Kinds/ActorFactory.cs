@@ -9,7 +9,8 @@ internal sealed class ActorFactory
     private readonly Type _actor;
     private readonly ConstructorInvoker? _plain;
     private readonly ObjectFactory? _injecting;
-    private bool? _hasOwnServices;
+    private Type[]? _ownServices;
+    private FieldInfo[]? _holders;
 
     /// <exception cref="ActorDefinitionException">The class has no suitable constructor.</exception>
     public ActorFactory(Type actor)
@@ -46,12 +47,21 @@ internal sealed class ActorFactory
     /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
     public FieldInfo[] NotStored => field ??= [.. ActorFields.Marked(_actor)];
 
-    /// <summary>Those of them that can refer to a part of the state.</summary>
-    public FieldInfo[] Aliases => field ??= Array.FindAll(NotStored, one => StateAliases.ArePossible(one.FieldType, StateType));
+    /// <summary>Those of them whose types suggest that they refer to a part of the state.</summary>
+    public FieldInfo[] LikelyAliases => field ??= Array.FindAll(NotStored, Aliases.AreLikely);
+
+    public StateAliases Aliases => field ??= new(StateType);
 
     /// <summary>Whether a service in the constructor belongs to one object, and so may hold what a command has begun.</summary>
-    public bool HasOwnServices(IServiceProvider? services) => _injecting is not null && (_hasOwnServices ??= Compare(services!));
+    public bool HasOwnServices(IServiceProvider? services) => OwnServices(services).Length > 0;
 
+    /// <summary>
+    /// Whether a field or a scoped service of an object refers to its state. A singleton does not count: other threads use it, so
+    /// what it was given must not change any more.
+    /// </summary>
+    public bool RefersToState(ReplicatedActor actor, IServiceProvider? services) => Aliases.Exist(
+        _holders ??= [.. ActorFields.Holders(_actor, Parameters.Select(one => one.ParameterType).Except(OwnServices(services)))],
+        actor);
     /// <summary>Creates an actor. This runs its constructor, which may throw anything.</summary>
     public ActorInstance Create(IServiceProvider? services)
     {
@@ -89,14 +99,22 @@ internal sealed class ActorFactory
         }
     }
 
+    private IEnumerable<ParameterInfo> Parameters => _actor.GetConstructors().SelectMany(one => one.GetParameters());
+
+    private Type[] OwnServices(IServiceProvider? services) => _ownServices ??= _injecting is null ? [] : Compare(services!);
+
     /// <summary>The container does not tell the lifetime of a service, but a singleton is the same in two scopes.</summary>
-    private bool Compare(IServiceProvider services)
+    private Type[] Compare(IServiceProvider services)
     {
         var (one, other) = (services.CreateAsyncScope(), services.CreateAsyncScope());
         try
         {
-            return _actor.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Any(parameter =>
-                Resolve(one.ServiceProvider, parameter) != Resolve(other.ServiceProvider, parameter));
+            return
+            [
+                .. from parameter in Parameters
+                   where Resolve(one.ServiceProvider, parameter) != Resolve(other.ServiceProvider, parameter)
+                   select parameter.ParameterType,
+            ];
         }
         finally
         {

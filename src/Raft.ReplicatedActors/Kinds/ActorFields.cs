@@ -34,6 +34,11 @@ internal static class ActorFields
     /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
     public static IEnumerable<FieldInfo> Marked(Type actor) => Fields.Of(actor).Where(IsMarked);
 
+    /// <summary>The fields that can hold an object, except those of some services.</summary>
+    public static IEnumerable<FieldInfo> Holders(Type actor, IEnumerable<Type> services) =>
+        Unmarked(actor).Where(field => !services.Contains(field.FieldType)).Concat(Marked(actor))
+            .Where(field => !StateAliases.HoldsNothing(field.FieldType));
+
     private static Action Watch(ReplicatedActor actor, FieldInfo field, Predicate<Type>? isOwn)
     {
         var initial = Fingerprint.Of(field.GetValue(actor), isOwn);

@@ -200,7 +200,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
     {
         if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
-        var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
+        var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call ?? parsed.Authorize;
         var filtered = FilteredQuery.Of(parsed, pending, node.Scheduler, node.Queries);
         if (call is null && !node.Slots.Accepts(pending, parsed)) return true;
         if (call is null) filtered?.Answer(Query(query));
@@ -210,6 +210,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         else if (!node.Slots.AreRepaired(pending.Cluster)) Redirects.Send(new Redirect(), pending.Refuse);
         else if (!node.Slots.Accepts(pending, call.Kind, call.Name)) return true;
         else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending, node.Slots.SlotOf(call.Kind, call.Name));
+        else if (parsed.Authorize is not null) node.Queries.Authorize(call, pending);
         else node.Queries.Begin(call, pending);
         return true;
     }

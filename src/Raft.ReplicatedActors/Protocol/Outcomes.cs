@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 
 namespace Raft.ReplicatedActors.Protocol;
@@ -65,4 +66,7 @@ internal static class Outcomes
     /// <inheritdoc cref="ResultOf(ReadOnlyMemory{byte})"/>
     public static ReadOnlyMemory<byte> ResultOf(Outcome outcome) =>
         outcome.HasRefused || outcome.HasFailed ? throw outcome.ToException() : outcome.Result.Memory;
+
+    /// <summary>Returns <see cref="Outcome.Requester"/> for a call.</summary>
+    public static ByteString RequesterOf(Call call) => ByteString.CopyFrom(SHA256.HashData(call.Request.Span).AsSpan(0, 16));
 }

@@ -44,6 +44,17 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         else pending.Answer(scheduler.Catalog.Unknown(call, store.Version).ToByteArray());
     }
 
+    /// <summary>
+    /// Runs only the filters of a command, for a caller whose idempotency key has found another caller's answer.
+    /// </summary>
+    public void Authorize(Call command, IPendingQuery pending)
+    {
+        if (scheduler.Host.Filters.IsEmpty) pending.Answer(Outcomes.Done(default).ToByteArray());
+        else if (scheduler.Catalog.FindHandler(command, isCommand: true, store.Version) is { } found)
+            Begin(command, pending, found);
+        else pending.Answer(scheduler.Catalog.Unknown(command, store.Version).ToByteArray());
+    }
+
     public void Begin(Call call, IPendingQuery pending, (ActorKind Kind, MessageHandler Handler) found)
     {
         var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
@@ -81,7 +92,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void Start(QueryJob job)
     {
         job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
-        var idle = job.Handler is OwnHandler ? null : _idle.Take(job.Key);
+        var idle = job.RunsOnlyFilters ? null : _idle.Take(job.Key);
         if (idle?.FilledFrom is { } source && !source.Span.SequenceEqual((job.Before?.State ?? default).Span))
         {
             scheduler.End(idle);
@@ -130,6 +141,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>Whether the handler has succeeded, and left the collections in the actor's fields as they were.</summary>
         public bool IsReusable { get; private set; }
 
+        public override bool RunsOnlyFilters => Handler is OwnHandler or { IsCommand: true };
+
         public override CommandContext NewCommandContext() =>
             new(new LogIndex(Origin.Number), default, Origin.Time, new GroupId($"{Key}@{UtcNow.UtcTicks}"));
 
@@ -150,7 +163,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         protected override void Load(ActorInstance instance, ActorRecord stored)
         {
             var (actor, state) = (instance.Actor, stored.State);
-            if (Kind.Factory.Aliases.Length > 0) instance.FilledFrom = state;
+            if (Kind.Factory.LikelyAliases.Length > 0) instance.FilledFrom = state;
             if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
             base.Load(instance, stored);
             var codec = StateCodec.Of(Scheduler.Catalog.Codec);
@@ -160,6 +173,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         protected override void End(Handled handled, ActorInstance? instance)
         {
             (Outcome, Kept) = (handled.Outcome, instance);
+            if (instance is { FilledFrom: null } && Kind.Factory.RefersToState(instance.Actor, Host.Services))
+                instance.FilledFrom = Before?.State;
             Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
     }

@@ -64,6 +64,8 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     /// <summary>A caller that will send a failed command again keeps its journal for it.</summary>
     private static Outcome AnswerOf(ActorJob job) => job.Call.IsRetried && !job.Outcome.IsFinal() && !job.IsIgnored
         ? new Outcome(job.Outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
+        : job.Command is not null && !job.Host.Filters.IsEmpty
+            ? new Outcome(job.Outcome) { Requester = Outcomes.RequesterOf(job.Call) }
         : job.Outcome;
 
     private Call EnvelopeOf(ActorJob job)

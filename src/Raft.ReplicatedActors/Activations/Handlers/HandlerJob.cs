@@ -78,13 +78,16 @@ internal abstract class HandlerJob(
     /// <summary>Whether what the handler stores and sends gets its shape.</summary>
     public virtual bool RecordsShapes => false;
 
+    /// <summary>Whether it only asks the filters, without an object of the actor.</summary>
+    public virtual bool RunsOnlyFilters => false;
+
     /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
     /// <summary>The version of the group.</summary>
     public int Version { get; init; }
 
-    public bool IsQuery => !Handler.IsCommand;
+    public bool IsQuery => !Handler.IsCommand || RunsOnlyFilters;
 
     public bool IsActivating => _isActivating;
 
@@ -93,6 +96,8 @@ internal abstract class HandlerJob(
     public string Signature => Handler.Signature;
 
     public bool Exists => Before is not null;
+
+    public bool IsDeleting => Recorded?.Any(action => action is DeleteActor) == true;
 
     public bool WantsTimers { get; set; }
 
@@ -193,7 +198,7 @@ internal abstract class HandlerJob(
             return null;
         }
 
-        if (MayAwait || Trace is not null || HandlerAmbience.IsNeededBy(this))
+        if (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this))
             return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
         var outer = RequestContext.Exchange(null);
@@ -284,7 +289,7 @@ internal abstract class HandlerJob(
                 AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
             }
 
-            if (Handler is not OwnHandler { IsCommand: false }) Activate(ref instance);
+            if (!RunsOnlyFilters) Activate(ref instance);
             var result = scheduler.Host.Filters.IsEmpty
                 ? await HandleAsync(instance).ConfigureAwait(true)
                 : await FilterAsync(instance).ConfigureAwait(true);

@@ -24,11 +24,13 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
         try
         {
             instance.Actor.RequireUnchangedFields?.Invoke();
-            if (factory.NotStored.Length > 0 && HasChangedState(job, instance.Actor))
+            var refersToState = factory.RefersToState(instance.Actor, job.Host.Services);
+            var aliases = Array.FindAll(factory.NotStored, one => refersToState && factory.Aliases.Exist([one], instance.Actor));
+            if ((refersToState || factory.NotStored.Length > 0) && HasChangedState(job, instance.Actor))
                 return new(Next: null, Sentence(job, factory.NotStored, "the command had changed the state"));
             if (job.Before is not null && isActivated && !factory.HasOwnServices(job.Host.Services))
                 return new(instance, Reset: null);
-            var kept = instance.Inherited ?? [.. factory.NotStored.Except(factory.Aliases)
+            var kept = instance.Inherited ?? [.. factory.NotStored.Except(factory.LikelyAliases).Except(aliases)
                 .Select(field => (field, Value: field.GetValue(instance.Actor)))
                 .Where(one => one.Value is null || IsData(one.Value.GetType()))];
             var lost = factory.NotStored.Except(kept.Select(one => one.Field)).ToArray();
@@ -55,7 +57,8 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
         return !now.Span.SequenceEqual(states.Save(actor).State.Span);
     }
 
-    private static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
+    /// <summary>Whether a state is that of a new actor.</summary>
+    public static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
     {
         var blank = job.Kind.Factory.Create(job.Host.Services);
         try

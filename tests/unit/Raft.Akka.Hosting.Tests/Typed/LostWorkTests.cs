@@ -25,6 +25,16 @@ public sealed class LostWorkTests
         Task<string> Status();
     }
 
+    public interface IShelf : IActor
+    {
+        Task Add(bool isRefused);
+
+        Task StartOver(bool reminds);
+
+        [ReadOnly]
+        Task<int> Count();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -72,6 +82,37 @@ public sealed class LostWorkTests
         (await Assert.ThrowsAsync<ActorFailedException>(test.Actors.Get<IExport>("a").Count)).Message,
         StringComparison.Ordinal));
 
+    [Fact]
+    public void A_change_through_a_cached_part_of_the_state_is_stored_and_seen() =>
+        Simulate.Actors(actors => actors.Add<Shelf>()).Test(async test =>
+        {
+            var shelf = test.Actors.Get<IShelf>("a");
+            for (var count = 1; count <= 3; count++)
+            {
+                await shelf.Add(isRefused: false);
+                await Assert.ThrowsAsync<ActorRefusedException>(() => shelf.Add(isRefused: true));
+                await shelf.Add(isRefused: false);
+                await shelf.Add(isRefused: false);
+
+                Assert.Equal(3 * count, await shelf.Count());
+            }
+        });
+
+    [Theory]
+    [InlineData(false, "assigns a state after Delete()")]
+    [InlineData(true, "sets a reminder after Delete()")]
+    public void What_a_command_stores_after_deleting_its_actor_is_refused(bool reminds, string why) =>
+        Simulate.Actors(actors => actors.Add<Shelf>()).Test(async test =>
+        {
+            var shelf = test.Actors.Get<IShelf>("a");
+            await shelf.Add(isRefused: false);
+
+            var failed = await Assert.ThrowsAsync<ActorFailedException>(() => shelf.StartOver(reminds));
+
+            Assert.Contains(why, failed.Message, StringComparison.Ordinal);
+            Assert.Equal(1, await shelf.Count());
+        });
+
     private ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Export>().Add<Counter>())
         .Services(services => services.AddSingleton(_background));
 
@@ -94,6 +135,28 @@ public sealed class LostWorkTests
         public string Status { get; set; } = "";
 
         public Tally Rows { get; set; }
+    }
+
+    public sealed class Shelf : ReplicatedActor<List<int>>, IShelf
+    {
+        private readonly Lazy<List<int>> _items;
+
+        public Shelf() => _items = new(() => State);
+
+        public async Task Add(bool isRefused)
+        {
+            _items.Value.Add(1);
+            if (isRefused) throw new ActorRefusedException("The shelf is full.");
+        }
+
+        public async Task StartOver(bool reminds)
+        {
+            Context.Delete();
+            State = reminds ? [] : [7, 8];
+            if (reminds) Context.RemindAt<IShelf>("add", Context.UtcNow.AddDays(1), self => self.Add(false));
+        }
+
+        public async Task<int> Count() => _items.Value.Count;
     }
 
     public sealed class Export(Background background) : ReplicatedActor<ExportState>, IExport

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Protocol;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Typed;
@@ -87,6 +88,22 @@ public sealed class PortingTests
             Assert.Equal($"{item} stored, {item} counted", await basket.Show());
         }
     });
+
+    [Fact]
+    public void The_answer_to_an_idempotency_key_is_only_for_callers_that_the_filters_let_pass() =>
+        Host().Services(services => services.AddSingleton<IActorFilter, TenantFilter>()).Test(async test =>
+        {
+            var (counter, key) = (test.Actors.Get<ICounter>("ann/visits"), new IdempotencyKey("k1"));
+            RequestContext.Set("tenant", "ann");
+            await counter.WithIdempotencyKey(key).Add(5);
+
+            RequestContext.Set("tenant", "bob");
+            await Assert.ThrowsAsync<ActorRefusedException>(async () => await counter.WithIdempotencyKey(key).Add(5));
+
+            RequestContext.Set("tenant", "ann");
+            RequestContext.Set("attempt", "2");
+            Assert.Equal((5, 5), (await counter.WithIdempotencyKey(key).Add(5), await counter.Count()));
+        });
 
     [Fact]
     public void A_query_starts_the_timer_of_an_activation_again() => Host(maxActive: 1).Test(async test =>
