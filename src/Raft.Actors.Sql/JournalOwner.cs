@@ -13,7 +13,9 @@ namespace Raft.Actors.Sql;
 internal sealed record JournalOwner(string Name, GroupJournal? Journal, NodeId? Node)
 {
     /// <summary>The manifests of such events, as a list in SQL.</summary>
-    public const string Manifests = "'E1', 'E5', 'E9'";
+    public static readonly string Manifests = string.Join(
+        ", ",
+        RaftCodec.ManifestsOf(typeof(ClusterFormed), typeof(JournalBegun), typeof(SnapshotSaved)).Select(one => $"'{one}'"));
 
     /// <summary>Its cluster; null if it has none yet.</summary>
     public ClusterId? Cluster { get; private init; }

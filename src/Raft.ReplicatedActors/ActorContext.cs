@@ -230,7 +230,6 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
 
     /// <summary>
     /// Removes the actor with its state and its reminders after this command. The next command finds a new actor.
-    /// A command that assigns a state or sets a reminder afterwards fails, because that would be lost.
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
@@ -318,9 +317,6 @@ internal interface IHandlerScope
 
     /// <inheritdoc cref="ActorContext.Exists"/>
     bool Exists { get; }
-
-    /// <summary>Whether the handler has called <see cref="ActorContext.Delete"/>.</summary>
-    bool IsDeleting { get; }
 
     /// <summary>Whether the activation for a query would have started a timer.</summary>
     bool WantsTimers { get; set; }

@@ -45,9 +45,6 @@ public abstract class ReplicatedActor
     /// <summary>Set by each use of the state.</summary>
     internal bool HasUsedState { get; set; }
 
-    /// <summary>Whether the last assignment of the state came after <see cref="ActorContext.Delete"/>.</summary>
-    internal bool IsAssignedAfterDelete { get; private set; }
-
     /// <summary>Whether the calling code does not belong to the handler that is using this object.</summary>
     private protected bool IsLate => _onLateWork is not null && (_handler is not { } own || RunningHandler.Current != own);
 
@@ -83,11 +80,8 @@ public abstract class ReplicatedActor
     }
 
     /// <summary>A handler begins to use this object; null when it has returned.</summary>
-    internal void Enter(IHandlerScope? handler)
-    {
-        (_handler, _onLateWork) = (handler, handler?.OnLateWork ?? _onLateWork);
-        IsAssignedAfterDelete &= handler is null;
-    }
+    internal void Enter(IHandlerScope? handler) => (_handler, _onLateWork) = (handler, handler?.OnLateWork ?? _onLateWork);
+
     /// <summary>The handler of the command by which a query has an actor start its timers.</summary>
 #pragma warning disable CA1822 // A handler is a method of its actor.
     internal void Activate()
@@ -110,8 +104,6 @@ public abstract class ReplicatedActor
     internal abstract void Withhold(ActorFailedException why);
 
     internal abstract ReadOnlyMemory<byte> Save(IRaftCodec codec);
-
-    private protected void OnAssigned() => IsAssignedAfterDelete = _handler?.IsDeleting == true;
 
     /// <summary>Returns the exception for work outside the handlers, and logs the first one.</summary>
     private protected InvalidOperationException Late(string member)
@@ -180,14 +172,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
 
         set
         {
-            if (IsLate)
-            {
-                Refuse();
-                return;
-            }
-
-            Own = value;
-            OnAssigned();
+            if (!IsLate) Own = value;
+            else Refuse();
         }
     }
 

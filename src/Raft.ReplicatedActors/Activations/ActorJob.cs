@@ -188,8 +188,6 @@ internal sealed class ActorJob(
         var states = Catalog.Shapes.StatesOf(Kind);
         var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
         var change = Changes.Of(this, state, shape, context);
-        if (change.IsDeleted && actor.IsAssignedAfterDelete && !Rollback.IsNew(this, state))
-            throw Changes.AfterDelete(this, "assigns a state");
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }
 

@@ -88,6 +88,7 @@ internal sealed class ActorFactory
         {
             instance = Create(services);
             instance.Actor.RequireState();
+            _ = OwnServices(services);
         }
         catch (InvalidOperationException e) when (instance is null)
         {

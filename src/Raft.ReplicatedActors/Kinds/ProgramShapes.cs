@@ -86,7 +86,7 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 
     private StateVersions NewStates(ActorKind kind)
     {
-        var tuples = TupleNames.In(kind.Factory.Declaring);
+        var tuples = TupleNames.Of(kind.Factory.Declaring, kind.Factory.StateType, kind.Actor);
         var states = new StateVersions(codec, kind.Name, kind.Factory.StateType, catalog.Migrations, tuples);
         foreach (var shape in states.Shapes) Learn(shape);
         return states;

@@ -109,7 +109,8 @@ internal sealed class ShapeBuilder
         type.Computed = NamesOf(properties[false].Where(IsComputed).ExceptBy(
             FormerMemberAttribute.Of(json.Type), one => one.Name));
         type.Required = NamesOf(properties[true].Where(one => one.IsRequired || AllFields.IsCreatedBlank(json)));
-        var tuples = Sorted(properties[true].Select(one => (one.Name, Names: TupleNames.In(one.AttributeProvider as MemberInfo)!))
+        var tuples = Sorted(properties[true]
+            .Select(one => (one.Name, Names: TupleNames.Of(one.AttributeProvider as MemberInfo, one.PropertyType, json.Type)!))
             .Where(one => one.Names is not null));
         type.Tuples = tuples.Count > 0 ? tuples : null;
         (type.IgnoresCase, type.Abstract) = (json.Options.PropertyNameCaseInsensitive, json.Type.IsAbstract);

@@ -9,8 +9,16 @@ namespace Raft.ReplicatedActors.Shapes;
 internal static class TupleNames
 {
     /// <summary>Returns the names of all tuples in the type of a member, or in the base of a class; null for none.</summary>
-    public static string?[]? In(MemberInfo? member) =>
+    private static string?[]? In(MemberInfo? member) =>
         member?.GetCustomAttribute<TupleElementNamesAttribute>(inherit: false)?.TransformNames.ToArray();
+
+    /// <summary>
+    /// Returns the names of a member, wherever the program gives them: at it, or in a base of its type or its owner.
+    /// </summary>
+    public static string?[]? Of(MemberInfo? member, Type type, Type owner) =>
+        In(member) ?? InBases(type) ?? (member?.DeclaringType?.IsGenericType == true ? InBases(owner) : null);
+
+    private static string?[]? InBases(Type? type) => type is null ? null : In(type) ?? InBases(type.BaseType);
 
     /// <summary>Returns a clause for the first element that has changed its name; null if none has.</summary>
     /// <param name="label">The member that has the tuples.</param>

@@ -25,7 +25,8 @@ internal sealed class FirstGrowth(NodeContext node, IRaftState state)
             ? $"it has the data of cluster {state.Cluster}, and {string.Join(" and ", _occupied.Values)}. Data is "
                 + "never merged: keep one node's, and start the others with empty data folders"
         : Others.Where(other => !_empty.Contains(other)).ToArray() is [_, ..] missing
-            ? $"it has been alone, and waits for {string.Join(" and ", missing)} to start with the same members and without data"
+            ? $"it has been alone, and waits for {string.Join(" and ", missing)} to start without data, and with the same "
+                + "settings for members and placement"
         : null;
 
     private bool IsHeldByProcess => state.Members.WasAlwaysAlone && !node.Settings.Attached.MayLeadAlone();

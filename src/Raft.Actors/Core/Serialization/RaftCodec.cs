@@ -130,6 +130,10 @@ internal static partial class RaftCodec
     /// <summary>All types that have a format.</summary>
     public static IEnumerable<Type> Types => Formats.Select(f => f.Type);
 
+    /// <summary>Returns every manifest under which a message of these types can be written.</summary>
+    public static IEnumerable<string> ManifestsOf(params Type[] types) =>
+        ByManifest.Values.Where(format => types.Contains(format.Type)).Select(format => format.Manifest);
+
     /// <exception cref="ArgumentException">The type has no wire format.</exception>
     public static string Manifest(object message) => Find(message).Manifest + (HasUpgrade(message) ? Upgraded : "");
 

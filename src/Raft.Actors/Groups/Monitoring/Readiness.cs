@@ -73,6 +73,7 @@ internal static class Readiness
             : views.Any(v => v.Status is { AwaitsReadmission: true } s && s.NodeId == voter && s.ClusterId == status.ClusterId));
         if (lost > 0 && voters.Length - lost < needed)
             return $"{lost} of {voters.Length} members lost journal data, so no election can succeed until a recovery.";
+        if (voters.Length == 1 && status.WhyNoCampaign is { } why) return $"It begins no election, because {why}.";
         return missing.Length == 0
             ? $"All {voters.Length} members answer: an election is under way."
             : $"{answering} of {voters.Length} members take part, and {needed} are needed: {string.Join(", ", missing)}.";

@@ -80,7 +80,7 @@ internal static class LeaderRule
             : answering < facts.Majority
                 ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start the others, "
                     + "or find out why they are unreachable. Writes wait until then; acknowledged writes are safe as long as no "
-                    + "member's data is deleted."
+                    + "member's data is deleted. If they run but have lost their data, follow docs/operate/lost-majority.md."
                 : StuckElection.Explain(facts)
                     ?? "A majority responds, so an election is in progress. It takes one or two election timeouts. If there is "
                     + "still no leader, see the findings on connectivity, disk and configuration.";

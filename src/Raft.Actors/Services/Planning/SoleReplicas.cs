@@ -34,6 +34,12 @@ internal sealed class SoleReplicas(IPlacedProcess process, RaftSettings settings
         var timeout = settings.ElectionTimeoutMax;
         var own = await process.AskNodeAsync(settings.Group, settings.NodeId, GetStatus.Instance, timeout).ConfigureAwait(false);
 
+        if (own is NodeDown { IsHalted: false } down && entry.Placement is null && _reported.TryAdd(settings.Group, true))
+            log.Warning(
+                "{Node} does not serve the groups that it has had alone until the system group runs: {Reason}. If another member "
+                + "has data too, keep one node's, and start the others with empty data folders.",
+                settings.NodeId, down.Reason.TrimEnd('.'));
+
         // The system group grows only once all other members are known to be empty.
         if (own is not NodeStatus { WasAlwaysAlone: false } system) return false;
         if (entry.Placement is not null || entry.IsHostedBy(settings.NodeId) || system.ClusterId.Generation() > 0) return true;

@@ -61,10 +61,6 @@ internal static class Changes
         $"{job.Call.Kind} would store more than {MaxBytes >> 20} MiB for {job.Call.Type}; its state is unchanged. Spread "
         + "the data over several actors or commands.");
 
-    public static ActorDefinitionException AfterDelete(ActorJob job, string what) => new(
-        $"{job.Call.Kind}.{job.Signature} {what} after Delete(), which would remove that too. To start the actor over, assign a "
-        + "new state and cancel its reminders, without Delete().");
-
     /// <summary>A state that is beyond a lowered limit can still shrink.</summary>
     private static void RequireRoom(ActorJob job, ReadOnlyMemory<byte> state)
     {
@@ -91,8 +87,6 @@ internal static class Changes
     {
         var (action, sent, own) = (written.Action, written.Effect, written.Command);
         var effect = sent is null ? null : Sign(job, sent, isToActor: action is TellActor);
-        if (change.IsDeleted && action is SetReminder or SetReminderAt or SetReminderEvery)
-            throw AfterDelete(job, "sets a reminder");
         switch (action)
         {
             case SetReminder set:

@@ -97,8 +97,6 @@ internal abstract class HandlerJob(
 
     public bool Exists => Before is not null;
 
-    public bool IsDeleting => Recorded?.Any(action => action is DeleteActor) == true;
-
     public bool WantsTimers { get; set; }
 
     public Action<Exception> OnLateWork => Host.OnLateWork;

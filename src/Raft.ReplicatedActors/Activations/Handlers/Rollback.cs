@@ -57,8 +57,7 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
         return !now.Span.SequenceEqual(states.Save(actor).State.Span);
     }
 
-    /// <summary>Whether a state is that of a new actor.</summary>
-    public static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
+    private static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
     {
         var blank = job.Kind.Factory.Create(job.Host.Services);
         try

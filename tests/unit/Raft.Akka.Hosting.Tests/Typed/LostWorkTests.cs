@@ -29,8 +29,6 @@ public sealed class LostWorkTests
     {
         Task Add(bool isRefused);
 
-        Task StartOver(bool reminds);
-
         [ReadOnly]
         Task<int> Count();
     }
@@ -98,21 +96,6 @@ public sealed class LostWorkTests
             }
         });
 
-    [Theory]
-    [InlineData(false, "assigns a state after Delete()")]
-    [InlineData(true, "sets a reminder after Delete()")]
-    public void What_a_command_stores_after_deleting_its_actor_is_refused(bool reminds, string why) =>
-        Simulate.Actors(actors => actors.Add<Shelf>()).Test(async test =>
-        {
-            var shelf = test.Actors.Get<IShelf>("a");
-            await shelf.Add(isRefused: false);
-
-            var failed = await Assert.ThrowsAsync<ActorFailedException>(() => shelf.StartOver(reminds));
-
-            Assert.Contains(why, failed.Message, StringComparison.Ordinal);
-            Assert.Equal(1, await shelf.Count());
-        });
-
     private ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Export>().Add<Counter>())
         .Services(services => services.AddSingleton(_background));
 
@@ -147,13 +130,6 @@ public sealed class LostWorkTests
         {
             _items.Value.Add(1);
             if (isRefused) throw new ActorRefusedException("The shelf is full.");
-        }
-
-        public async Task StartOver(bool reminds)
-        {
-            Context.Delete();
-            State = reminds ? [] : [7, 8];
-            if (reminds) Context.RemindAt<IShelf>("add", Context.UtcNow.AddDays(1), self => self.Add(false));
         }
 
         public async Task<int> Count() => _items.Value.Count;

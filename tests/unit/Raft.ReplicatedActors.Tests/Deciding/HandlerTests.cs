@@ -33,6 +33,8 @@ public sealed class HandlerTests : WorkerTests
     {
         Now(Get("ann").AskAsync(new Add(1)));
         var (stuck, behind) = (WorkAsync("ann", WaitAsync), Get("ann").AskAsync(new Add(1)));
+        // The scopes in which the lifetime of the tool was probed have ended by now.
+        Scripts.Seen.Clear();
         Pass(TimeSpan.FromSeconds(29));
         Assert.False(stuck.IsCompleted);
 

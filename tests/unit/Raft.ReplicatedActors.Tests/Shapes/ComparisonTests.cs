@@ -100,6 +100,10 @@ public sealed class ComparisonTests
         Assert.Contains("Yes", Find<Votes, SwappedVotes>(new((3, 1))));
 
     [Fact]
+    public void The_elements_of_a_tuple_that_a_base_class_names_must_keep_their_places() =>
+        Assert.Contains("Yes", Find<Poll, SwappedPoll>(new((3, 1))));
+
+    [Fact]
     public void A_build_that_had_neither_member_shows_that_they_are_unrelated()
     {
         var (stored, current) = (ShapeOf<Score>(Plain), ShapeOf<Credits>(Plain));
@@ -249,6 +253,12 @@ public sealed class ComparisonTests
     public sealed record Votes((int Yes, int No) Count);
 
     public sealed record SwappedVotes((int No, int Yes) Count);
+
+    public abstract record Counted<T>(T Count);
+
+    public sealed record Poll((int, int) Count) : Counted<(int Yes, int No)>(Count);
+
+    public sealed record SwappedPoll((int, int) Count) : Counted<(int No, int Yes)>(Count);
 
     public sealed record Demanding(int Points)
     {

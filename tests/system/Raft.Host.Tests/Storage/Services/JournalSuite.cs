@@ -303,6 +303,22 @@ public abstract class JournalSuite : IAsyncLifetime
             more(akka);
         });
 
+    private protected async Task RecoverFromStateStoresAsync()
+    {
+        _options = raft => (raft.StateStore, raft.StateStoreAfterBytes) = (StateStoreMode.Durable, 1);
+        var service = await StartWithDataAsync();
+        var former = await ClustersOfAsync(service);
+        foreach (var group in new[] { "a", "tenant" })
+            await service.Groups.GetGroup(group).TakeSnapshotAsync(JournalService.Patience);
+        await StopAsync("n1", "n2");
+        Assert.NotEmpty(Directory.GetDirectories(Path.Combine(Root.File("n1"), "state-stores")));
+
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["recover", "--data", Root.File("n1"), "--members", "n1,n2", "--yes"], Variables);
+
+        await ExpectNewClustersAsync(former);
+    }
+
     private protected async Task StopAsync(params string[] nodes)
     {
         await Task.WhenAll(nodes.Select(node => _running[node].DisposeAsync().AsTask()));
