@@ -30,13 +30,13 @@ internal sealed class StateAliases(Type state)
     public bool AreLikely(FieldInfo field) =>
         ClassesIn(field.FieldType).Any(held => _parts.Any(part => held.IsAssignableFrom(part) || part.IsAssignableFrom(held)));
 
-    /// <summary>Whether one of the fields reaches a part of the state now. With too many objects, the types decide.</summary>
+    /// <summary>Whether one of the fields reaches a part of the state now. With too many objects to tell, they may.</summary>
     public bool Exist(FieldInfo[] fields, ReplicatedActor actor)
     {
-        if (fields.Length == 0) return false;
+        if (fields.Length == 0 || _parts.Length == 0) return false;
         var held = Reach([.. fields.Select(field => field.GetValue(actor))], MaxHeld, out var isWhole);
         held.RemoveWhere(one => one is Array { Length: 0 } || !_parts.Any(part => part.IsInstanceOfType(one)));
-        return held.Count > 0 && (!isWhole || Reach([actor.CurrentState], MaxParts, out isWhole).Overlaps(held) || !isWhole);
+        return !isWhole || (held.Count > 0 && (Reach([actor.CurrentState], MaxParts, out isWhole).Overlaps(held) || !isWhole));
     }
 
     /// <summary>Whether a value of this type has no part that can change.</summary>
@@ -54,7 +54,7 @@ internal sealed class StateAliases(Type state)
             if (one is null or ReplicatedActor || HoldsNothing(one.GetType()) || !seen.Add(one)) continue;
             foreach (var field in References.GetOrAdd(one.GetType(), ReferencesOf)) open.Enqueue(field.GetValue(one));
             if (one is not Array array || HoldsNothing(array.GetType().GetElementType()!)) continue;
-            isWhole &= array.Length <= limit;
+            isWhole &= array.Length <= limit - open.Count;
             foreach (var element in array.Cast<object?>().Take(limit - open.Count)) open.Enqueue(element);
         }
 
@@ -62,8 +62,12 @@ internal sealed class StateAliases(Type state)
         return seen;
     }
 
-    private static FieldInfo[] ReferencesOf(Type type) =>
-        [.. Fields.Of(type).Where(field => !HoldsNothing(field.FieldType) && MayHoldData(field.DeclaringType!))];
+    private static FieldInfo[] ReferencesOf(Type type) => Array.FindAll(
+        [.. Fields.Of(type)], field => !HoldsNothing(field.FieldType) && (MayHoldData(field.DeclaringType!) || IsScope(field)));
+
+    /// <summary>Whether it has the services that a scope has created.</summary>
+    private static bool IsScope(FieldInfo field) =>
+        field.DeclaringType!.IsAssignableTo(typeof(IServiceProvider)) && field.FieldType.IsAssignableTo(typeof(IDictionary));
 
     /// <summary>Other classes of the framework, such as a logger or a connection, lead to all objects of the process.</summary>
     private static bool MayHoldData(Type type) => type.Namespace is not { } name

@@ -280,7 +280,9 @@ internal abstract class HandlerJob(
         try
         {
             Span = HandlerAmbience.Enter(this, Trace);
-            if (Handler.IsAsynchronous)
+            // The filters of a repeated command may send commands, which a query can't. So they call as a client does.
+            if (RunsOnlyFilters && Handler.IsCommand) RunningHandler.Current = null;
+            else if (Handler.IsAsynchronous)
             {
                 var calls = new HandlerCalls(this);
                 Interlocked.Exchange(ref _calls, calls);
@@ -332,7 +334,8 @@ internal abstract class HandlerJob(
         (_isActivating, instance.Actor.HasUsedState) = (true, false);
         await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
         (_isActivating, instance.HasRunActivation) = (false, true);
-        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory.NotStored.Length > 0) instance.FilledFrom = Before?.State;
+        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory is { NotStored.Length: > 0 } or { NeedsServices: true })
+            instance.FilledFrom = Before?.State;
         // A query sees only what is committed, whether its object is new or not.
         (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
         if (IsQuery && Before is { } before) Load(instance, before);

@@ -33,6 +33,16 @@ public sealed class LostWorkTests
         Task<int> Count();
     }
 
+    public interface ITable : IActor
+    {
+        Task Fill(int rows);
+
+        Task Count();
+
+        [ReadOnly]
+        Task<int> CountAtActivation();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -96,6 +106,22 @@ public sealed class LostWorkTests
             }
         });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3000)]
+    public void A_change_through_an_index_in_a_scoped_service_is_stored_and_seen(int rows) =>
+        Simulate.Actors(actors => actors.Add<Table>()).Services(services => services.AddScoped<RowIndex>()).Test(async test =>
+        {
+            var table = test.Actors.Get<ITable>("a");
+            await table.Fill(rows);
+            for (var count = 1; count <= 3; count++)
+            {
+                await table.Count();
+
+                Assert.Equal(count, await table.CountAtActivation());
+            }
+        });
+
     private ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Export>().Add<Counter>())
         .Services(services => services.AddSingleton(_background));
 
@@ -133,6 +159,32 @@ public sealed class LostWorkTests
         }
 
         public async Task<int> Count() => _items.Value.Count;
+    }
+
+    public sealed class Row
+    {
+        public int Count { get; set; }
+    }
+
+    public sealed class RowIndex
+    {
+        public Dictionary<int, Row>? Rows { get; set; }
+
+        public int First { get; set; }
+    }
+
+    public sealed class Table(IServiceProvider services) : ReplicatedActor<List<Row>>, ITable
+    {
+        private RowIndex Index => services.GetRequiredService<RowIndex>();
+
+        public async Task Fill(int rows) => State = [.. Enumerable.Range(0, rows).Select(_ => new Row())];
+
+        public async Task Count() => (Index.Rows ??= State.Index().ToDictionary())[0].Count++;
+
+        public async Task<int> CountAtActivation() => Index.First;
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
+            Index.First = State.FirstOrDefault()?.Count ?? 0;
     }
 
     public sealed class Export(Background background) : ReplicatedActor<ExportState>, IExport

@@ -106,6 +106,18 @@ public sealed class PortingTests
         });
 
     [Fact]
+    public void A_filter_that_calls_actors_lets_a_key_be_repeated_in_another_context() =>
+        Host().Services(services => services.AddSingleton<IActorFilter, AuditFilter>()).Test(async test =>
+        {
+            var counter = test.Actors.Get<ICounter>("visits").WithIdempotencyKey(new IdempotencyKey("k1"));
+            await counter.Add(5);
+
+            RequestContext.Set("attempt", "2");
+
+            Assert.Equal((5, 2), (await counter.Add(5), await test.Actors.Get<ICounter>("audit").Count()));
+        });
+
+    [Fact]
     public void A_query_starts_the_timer_of_an_activation_again() => Host(maxActive: 1).Test(async test =>
     {
         var quote = test.Actors.Get<IQuote>("gold");
@@ -222,6 +234,15 @@ public sealed class PortingTests
 
         protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
             (_items, _count) = (State, State.Count);
+    }
+
+    private sealed class AuditFilter(IServiceProvider services) : IActorFilter
+    {
+        public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            if (message.Name != "audit") await services.GetRequiredService<IActorClient>().Get<ICounter>("audit").Add(1);
+            await proceed();
+        }
     }
 
     private sealed class TenantFilter : IActorFilter
