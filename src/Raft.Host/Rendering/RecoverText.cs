@@ -22,7 +22,8 @@ internal static class RecoverText
     /// <summary>Says that a node can't continue a group until it has a state, and how it gets one.</summary>
     public static string WithoutState(NodeStatus node) =>
         $"{node.NodeId} has lost the state of group {node.GroupId}, so the cluster can't continue from it yet. Start it together "
-        + "with the other nodes that are left: one that has a state up to entry "
+        + "with the other nodes that are left, after deleting the file 'recovery' if its folder has one. A node that has a state "
+        + "up to entry "
         + $"{Readable.Number(node.FirstLogIndex.Value - 1)} or later sends it, and no write is lost. When {node.NodeId} "
         + "has logged that it gets its state back, stop them and run this command again. Recover at another node only if "
         + $"that fails: it gives up the entries that only {node.NodeId} has";

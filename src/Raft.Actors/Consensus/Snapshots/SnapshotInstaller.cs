@@ -141,13 +141,16 @@ internal sealed class SnapshotInstaller(
     private void Refill(StoredSnapshot snapshot, SnapshotReception reception)
     {
         var last = snapshot.Last;
-        node.Logger.Info("{0} term {1}: gets its state back with the snapshot of entry {2}", node.Id, state.Term, last.Index);
         state.Log.Compact(last);
         state.Members.History.Compact(last.Index);
         Restore(snapshot);
         compaction.Complete(snapshot, reception.ReplacedTo, kept: null, reception.Began);
         var after = state.Log.Range(last.Index.Next(), state.Log.LastIndex);
         if (after.Count > 0) journal.Append(new EntriesAppended(after));
+
+        // An operator who recovers the cluster stops the node at this line.
+        journal.WhenDurable(() => node.Logger.Info(
+            "{0} term {1}: gets its state back with the snapshot of entry {2}", node.Id, state.Term, last.Index));
         readmission.CheckReadmission();
     }
 

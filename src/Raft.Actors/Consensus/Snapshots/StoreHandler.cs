@@ -53,8 +53,9 @@ internal sealed class StoreHandler(
     {
         if (state.DueRecovery is not null)
             throw new NodeHaltedException(
-                $"{machine.Store.Loss}, so it can't continue the cluster. Keep its files, and see "
-                + "docs/operate/lost-majority.md.");
+                $"{machine.Store.Loss}, so it can't continue the cluster. Withdraw the recovery, by deleting the file "
+                + "'recovery' in its data folder or by removing the option. Keep its other files, and start it together with "
+                + "the nodes that are left, so that it gets a state (docs/operate/lost-majority.md).");
         if (state.Members.Current.All.All(member => member.Node == node.Id) && machine.Store.Ahead is null)
             throw new NodeHaltedException(
                 $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "

@@ -123,7 +123,8 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     {
         AppendEntries append => HeaderBytes + append.Entries.Sum(entry => (long)entry.EncodedBytes)
             + (append.Head is { } head ? HeaderBytes + head.Certificate.Length + head.Signature.Length : 0),
-        InstallSnapshot or RpcRefused or JournalForgot => maxBytes,
+        EntriesLent lent => BytesOf(lent.Append),
+        InstallSnapshot or StateLent or RpcRefused or JournalForgot => maxBytes,
         _ => HeaderBytes,
     };
 }

@@ -64,7 +64,7 @@ internal static class RecoverCommand
 
     private static Option<GroupId[]> AbandonOption() => new("--abandon")
     {
-        Description = "Groups of a service to give up for good, such as a,b, because no node has a usable replica of them.",
+        Description = "Groups of a service to give up for good, such as a,b, because no node has a journal of them.",
         HelpName = "GROUPS",
         CustomParser = result =>
         {

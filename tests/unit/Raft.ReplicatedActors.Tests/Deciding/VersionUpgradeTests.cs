@@ -101,7 +101,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         Node.Run();
 
         Assert.Equal((7, 7), (Now(after), CountOf("ann")));
-        Assert.NotNull(Entries.ParseCommand(Node.Log[^4].Command)!.VersionUpgrade);
+        Assert.Equal(Node.Log[^4], Assert.Single(Node.Log, entry => Entries.ParseCommand(entry.Command)?.VersionUpgrade != null));
         Assert.NotEmpty(Entries.ParseCommand(Node.Log[^1].Command)!.Decision.Shapes);
     }
 

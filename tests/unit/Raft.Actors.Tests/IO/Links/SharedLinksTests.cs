@@ -69,11 +69,13 @@ public sealed class SharedLinksTests : IDisposable
         Assert.True(sent.IsUrgent);
     }
 
-    [Fact]
-    public void No_batch_is_larger_than_a_frame_and_none_is_left_behind()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_batch_is_larger_than_a_frame_and_none_is_left_behind(bool areLent)
     {
-        GroupMessage[] messages = [.. Enumerable.Range(1, 100).Select(i => new GroupMessage(Orders, Append(i * 100)))];
-
+        RaftRpc RpcOf(int bytes) => areLent ? new EntriesLent(Append(bytes)) : Append(bytes);
+        GroupMessage[] messages = [.. Enumerable.Range(1, 100).Select(i => new GroupMessage(Orders, RpcOf(i * 100)))];
         foreach (var message in messages) _toN2.Add(message, isUrgent: true);
         foreach (var due in _ownKeeper.Received.Cast<BatchDue>()) due.Batcher.Send();
 
