@@ -96,7 +96,7 @@ public sealed class SubscriberTests
 
     [Fact]
     public void The_end_of_a_deleted_subscribers_subscription_spares_that_of_its_successor() =>
-        Host().WithFailovers(new SeedRange(1, 3)).Test(async test =>
+        Host().WithFailovers(new SeedRange(1, 16)).Test(async test =>
         {
             var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
             for (var i = 0; i < 4; i++)

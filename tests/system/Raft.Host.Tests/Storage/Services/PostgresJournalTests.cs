@@ -24,7 +24,7 @@ public sealed class PostgresJournalTests : JournalSuite
     public override async Task InitializeAsync() => _database = await PostgresServer.NewDatabaseAsync();
 
     [JournalFact]
-    public Task Raft_recover_continues_groups_whose_journals_begin_with_a_state_store() => RecoverFromStateStoresAsync();
+    public Task Raft_recover_continues_groups_that_have_a_state_store() => RecoverFromStateStoresAsync();
 
     [PostgresFact]
     public async Task Without_a_folder_a_second_process_of_a_node_is_refused_and_one_that_follows_the_first_does_not_wait()

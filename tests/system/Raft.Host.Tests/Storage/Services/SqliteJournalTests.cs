@@ -45,7 +45,7 @@ public sealed class SqliteJournalTests : JournalSuite
     }
 
     [JournalFact]
-    public Task Raft_recover_continues_groups_whose_journals_begin_with_a_state_store() => RecoverFromStateStoresAsync();
+    public Task Raft_recover_continues_groups_that_have_a_state_store() => RecoverFromStateStoresAsync();
 
     [Fact]
     public async Task An_event_adapter_gets_the_same_manifest_as_from_the_plain_plugin()

@@ -40,6 +40,10 @@ public sealed class CompatibilityTests
             Golden().Select(line => Describe.Fully(Bytes.Read(line.Bytes, line.Manifest))));
 
     [Fact]
+    public void The_manifests_of_a_type_include_those_that_stop_an_earlier_release() => Assert.All(
+        Samples.All, sample => Assert.Contains(RaftCodec.Manifest(sample), RaftCodec.ManifestsOf(sample.GetType())));
+
+    [Fact]
     public void Every_type_has_golden_bytes() =>
         Assert.Equal(
             RaftCodec.Types.Select(t => t.Name).Order(StringComparer.Ordinal),
