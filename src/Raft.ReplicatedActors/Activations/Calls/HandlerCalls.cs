@@ -155,7 +155,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             : null;
         var stop = linked?.Token ?? job.CancellationToken;
         var hold = job.Host.Hold;
-        while (isCommand && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
+
+        // The filters of a repeated command may send commands too, but they commit nothing that a backup must wait for.
+        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
         RequireOpen();
         try
         {

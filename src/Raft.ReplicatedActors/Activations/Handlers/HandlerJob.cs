@@ -87,7 +87,7 @@ internal abstract class HandlerJob(
     /// <summary>The version of the group.</summary>
     public int Version { get; init; }
 
-    public bool IsQuery => !Handler.IsCommand || RunsOnlyFilters;
+    public bool IsQuery => !Handler.IsCommand;
 
     public bool IsActivating => _isActivating;
 
@@ -280,9 +280,7 @@ internal abstract class HandlerJob(
         try
         {
             Span = HandlerAmbience.Enter(this, Trace);
-            // The filters of a repeated command may send commands, which a query can't. So they call as a client does.
-            if (RunsOnlyFilters && Handler.IsCommand) RunningHandler.Current = null;
-            else if (Handler.IsAsynchronous)
+            if (Handler.IsAsynchronous)
             {
                 var calls = new HandlerCalls(this);
                 Interlocked.Exchange(ref _calls, calls);

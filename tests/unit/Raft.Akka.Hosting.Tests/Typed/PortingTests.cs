@@ -109,12 +109,13 @@ public sealed class PortingTests
     public void A_filter_that_calls_actors_lets_a_key_be_repeated_in_another_context() =>
         Host().Services(services => services.AddSingleton<IActorFilter, AuditFilter>()).Test(async test =>
         {
-            var counter = test.Actors.Get<ICounter>("visits").WithIdempotencyKey(new IdempotencyKey("k1"));
-            await counter.Add(5);
-
+            var profile = test.Actors.Get<IProfile>("ann").WithIdempotencyKey(new IdempotencyKey("k1"));
+            var visits = test.Actors.Get<ICounter>("visits");
+            var first = await profile.Add(visits, bumps: false);
             RequestContext.Set("attempt", "2");
 
-            Assert.Equal((5, 2), (await counter.Add(5), await test.Actors.Get<ICounter>("audit").Count()));
+            Assert.Equal(first, await profile.Add(visits, bumps: false));
+            Assert.Equal(2, await test.Actors.Get<ICounter>("audit").Count());
         });
 
     [Fact]
@@ -240,7 +241,7 @@ public sealed class PortingTests
     {
         public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
         {
-            if (message.Name != "audit") await services.GetRequiredService<IActorClient>().Get<ICounter>("audit").Add(1);
+            if (message.Name == "ann") await services.GetRequiredService<IActorClient>().Get<ICounter>("audit").Add(1);
             await proceed();
         }
     }

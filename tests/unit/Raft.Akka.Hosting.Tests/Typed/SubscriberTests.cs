@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Hosting.Tests.Hosts;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Slots;
@@ -96,17 +97,14 @@ public sealed class SubscriberTests
 
     [Fact]
     public void The_end_of_a_deleted_subscribers_subscription_spares_that_of_its_successor() =>
-        Host().WithFailovers(new SeedRange(1, 16)).Test(async test =>
+        Host().Services(services => services.AddSingleton<IActorFilter, DelaysOneEnd>()).Test(async test =>
         {
             var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
-            for (var i = 0; i < 4; i++)
-            {
-                await bob.Follow(ann);
-                await bob.Quit();
-            }
+            await bob.Follow(ann);
+            await bob.Quit();
 
             await bob.Follow(ann);
-            await test.SettleAsync();
+            await test.AdvanceAsync(TimeSpan.FromMinutes(1));
             await ann.Post("new");
             await test.SettleAsync();
 
@@ -241,8 +239,18 @@ public sealed class SubscriberTests
 
     private static ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Author>().Add<Reader>().Groups = 2);
 
-    public sealed record Posted(string Text);
+    /// <summary>A message that has failed comes again later, and no command waits for it.</summary>
+    private sealed class DelaysOneEnd : IActorFilter
+    {
+        private int _ends;
 
+        public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
+            $"{message.Body}".Contains("IsOn = False", StringComparison.Ordinal) && ++_ends == 1
+                ? throw new InvalidOperationException("Not now.")
+                : proceed();
+    }
+
+    public sealed record Posted(string Text);
     public static class Drafts
     {
         public sealed record Posted(int Number);

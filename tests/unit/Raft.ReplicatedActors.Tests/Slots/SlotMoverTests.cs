@@ -1,6 +1,8 @@
+using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Xunit;
 
@@ -47,6 +49,17 @@ public sealed class SlotMoverTests
         Assert.Equal(3, set.Count);
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_recovered_group_trusts_its_slots_only_if_they_were_compared_after_that_recovery(int generation, bool trusts)
+    {
+        var note = new SlotsNote { Generations = { 1 } }.ToByteArray();
+        var set = new OneGroup(() => false) { Note = new SetNote(1, note) };
+
+        Assert.Equal(trusts, SlotRepair.IsDone(set, group: 0, generation));
+    }
+
     /// <summary>It ends the mover as soon as it is to grow.</summary>
     private sealed class OneGroup(Func<bool> isLopsided) : IGroupSet
     {
@@ -58,7 +71,7 @@ public sealed class SlotMoverTests
 
         public SetLoad Load => new(Replicas: 3, Bytes: 0, isLopsided());
 
-        public SetNote Note => default;
+        public SetNote Note { get; init; }
 
         public IRaftClient ClientOf(int number) => throw new NotSupportedException();
 
