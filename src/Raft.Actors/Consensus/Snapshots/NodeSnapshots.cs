@@ -28,7 +28,7 @@ internal sealed class NodeSnapshots(
 
     private const long MinLogBytes = 1 << 20;
 
-    private readonly List<IActorRef> _requesters = [];
+    private readonly List<Waiting> _requests = [];
 
     /// <summary>Whether the state machine is about to capture its state for the journal.</summary>
     private bool _isTaking;
@@ -93,6 +93,8 @@ internal sealed class NodeSnapshots(
     public bool MayWaitForFollowers =>
         IsOfCheckpoints && _bytesSince >= BytesBetween && _bytesSince < Math.Min(store.SnapshotBytes / 2, RoomForLog);
 
+    private bool IsUnderWay => _isTaking || Saving is not null || Reception is not null;
+
     private bool IsOfCheckpoints => Newest is { IsCheckpoint: true } && store.TakesCheckpoints;
 
     /// <summary>
@@ -131,7 +133,9 @@ internal sealed class NodeSnapshots(
         }
     }
 
-    /// <summary>Handles a request for a snapshot. It is answered when the snapshot is on disk.</summary>
+    /// <summary>
+    /// Handles a request for a snapshot. It is answered when one is on disk that has every write that the node had answered.
+    /// </summary>
     /// <param name="requester">Who waits for it.</param>
     /// <param name="commitIndex">The node's commit index.</param>
     /// <param name="now">The current time.</param>
@@ -148,10 +152,13 @@ internal sealed class NodeSnapshots(
             Refuse(requester, $"{Failure} The next attempt is possible in {Math.Ceiling((_pauseEnd - now).TotalSeconds)} s.");
         else if (IsPostponed && (dropsEntries || !IsOfCheckpoints))
             Refuse(requester, $"{settings.NodeId} is sending its snapshot to a follower. Try again when that has finished.");
-        else if (_requesters.Count >= MaxRequesters)
+        else if (_requests.Count >= MaxRequesters)
             Refuse(requester, $"{settings.NodeId} is taking a snapshot, and {MaxRequesters} requests are already waiting.");
         else
-            Begin(requester);
+        {
+            _requests.Add(new Waiting(requester, IsUnderWay ? commitIndex : LogIndex.Zero, now, dropsEntries));
+            Begin();
+        }
     }
 
     /// <summary>Counts committed entries towards the next snapshot.</summary>
@@ -250,11 +257,17 @@ internal sealed class NodeSnapshots(
         telemetry.SnapshotEnds("save", began);
     }
 
-    /// <summary>Answers the waiting requests: the newest snapshot is on disk.</summary>
+    /// <summary>The newest snapshot is on disk. Answers the waiting requests, and repeats those for which it is too old.</summary>
     public void AnswerRequesters(SnapshotTaken? answer = null)
     {
-        foreach (var requester in _requesters) requester.Tell(answer ?? Taken(), replyAs);
-        _requesters.Clear();
+        answer ??= Taken();
+        Waiting[] requests = [.. _requests];
+        _requests.Clear();
+        foreach (var (requester, needed, time, dropsEntries) in requests)
+        {
+            if (needed <= answer.Index) requester.Tell(answer, replyAs);
+            else OnTakeSnapshot(requester, needed, time, dropsEntries);
+        }
     }
 
     /// <summary>The leader's snapshot replaces this node's state.</summary>
@@ -265,7 +278,7 @@ internal sealed class NodeSnapshots(
     {
         if (Reception is null) return;
         Reception = null;
-        if (_requesters.Count > 0) Begin();
+        if (_requests.Count > 0) Begin();
     }
 
     /// <summary>The node stops.</summary>
@@ -277,22 +290,19 @@ internal sealed class NodeSnapshots(
 
     private void RefuseRequesters(string reason)
     {
-        foreach (var requester in _requesters) Refuse(requester, reason);
-        _requesters.Clear();
+        foreach (var request in _requests) Refuse(request.Requester, reason);
+        _requests.Clear();
     }
 
     /// <summary>Starts a snapshot, unless one is under way.</summary>
-    /// <param name="requesters">Who waits for it.</param>
-    public void Begin(params ReadOnlySpan<IActorRef> requesters)
+    public void Begin()
     {
-        _requesters.AddRange(requesters);
-        if (_isTaking || Saving is not null || Reception is not null) return;
+        if (IsUnderWay) return;
         if (Loss is { } loss)
         {
             RefuseRequesters(loss);
             return;
         }
-
 
         (_isTaking, _waitsForTurn) = (true, true);
         if (turn.TryBegin()) OnTurn();
@@ -318,4 +328,7 @@ internal sealed class NodeSnapshots(
         new(settings.NodeId, Index, Newest is { IsCheckpoint: true } ? store.SnapshotBytes : Newest?.Length ?? 0);
 
     private void Refuse(IActorRef requester, string reason) => requester.Tell(new SnapshotRefused(reason), replyAs);
+
+    /// <summary>A waiting request. If it has joined a snapshot that was under way, that one must reach the needed index.</summary>
+    private readonly record struct Waiting(IActorRef Requester, LogIndex Needed, TimeSpan Time, bool DropsEntries);
 }

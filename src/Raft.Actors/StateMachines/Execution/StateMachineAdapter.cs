@@ -142,7 +142,7 @@ internal sealed class StateMachineAdapter(Capabilities machine, IActorRef replyA
     private void RequestSnapshot() =>
         _context.Parent.Tell(new ReplaceEntries(_snapshotWantedAt ?? LogIndex.Zero), _context.Self);
 
-    /// <summary>The request may have joined a snapshot of an earlier state.</summary>
+    /// <summary>The machine may have wanted a later snapshot since it asked for this one.</summary>
     private void OnSnapshotTaken(LogIndex index)
     {
         if (_snapshotWantedAt is { } wanted && index < wanted) RequestSnapshot();

@@ -38,7 +38,7 @@ public sealed class NodeSnapshotsTests
     public void One_snapshot_is_taken_for_all_requests_meanwhile()
     {
         Ask(_ann, commitIndex: 7);
-        Ask(_bob, commitIndex: 8);
+        Ask(_bob, commitIndex: 7);
         Assert.Equal(1, _asked);
 
         Capture(last: 7, "abc");
@@ -48,6 +48,25 @@ public sealed class NodeSnapshotsTests
         _snapshots.AnswerRequesters();
         Assert.Equal([new SnapshotTaken(Settings.NodeId, new LogIndex(7), 3)], _ann.Received);
         Assert.Equal(_ann.Received, _bob.Received);
+    }
+
+    [Fact]
+    public void A_request_after_a_write_is_not_answered_with_a_snapshot_that_began_before_it()
+    {
+        Ask(_ann, commitIndex: 7);
+        Capture(last: 7, "abc");
+        Ask(_bob, commitIndex: 8);
+
+        _snapshots.OnSaved(_snapshots.OnPartsSaved(Point(7)), began: null);
+        _snapshots.AnswerRequesters();
+        Assert.Empty(_bob.Received);
+        Assert.Equal(2, _asked);
+
+        Capture(last: 8, "abcd");
+        _snapshots.OnSaved(_snapshots.OnPartsSaved(Point(8)), began: null);
+        _snapshots.AnswerRequesters();
+        Assert.Equal([new SnapshotTaken(Settings.NodeId, new LogIndex(7), 3)], _ann.Received);
+        Assert.Equal([new SnapshotTaken(Settings.NodeId, new LogIndex(8), 4)], _bob.Received);
     }
 
     [Fact]
