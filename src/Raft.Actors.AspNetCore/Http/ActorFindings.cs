@@ -8,12 +8,9 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>The doctor's findings about the replicated actors of a service.</summary>
 internal static class ActorFindings
 {
-    private const string Messages = "messages";
+    private static readonly Topic Messages = new("messages");
 
-    private static readonly Finding Unchecked = new(
-        Severity.Warning,
-        Messages,
-        null,
+    private static readonly Finding Unchecked = Messages.Warning(
         "A group of the actors did not respond, so its failed messages and stored types were not checked.",
         "Run the doctor again when the other findings are resolved, or ask another process.");
 
@@ -34,24 +31,17 @@ internal static class ActorFindings
     public static IEnumerable<Finding> Of(ActorsOverview overview)
     {
         foreach (var sentence in overview.Misread)
-            yield return new Finding(
-                Severity.Problem,
-                "stored types",
-                null,
-                sentence,
-                "The stored data is intact. Roll back, or deploy a build that reads it: see docs/actors/change.md.");
+            yield return new Topic("stored types").Problem(
+                sentence, "The stored data is intact. Roll back, or deploy a build that reads it: see docs/actors/change.md.");
 
         var failed = overview.Kinds.SelectMany(OfKind).ToArray();
         foreach (var finding in failed) yield return finding;
         if (overview.SilentGroups.Count > 0) yield return Unchecked with { Groups = overview.SilentGroups };
-        else if (failed.Length == 0) yield return new Finding(Severity.Ok, Messages, null, "No actor has a failed message.");
+        else if (failed.Length == 0) yield return Messages.Ok("No actor has a failed message.");
         if (overview.AwaitingUpgrade.Count == 0) yield break;
-        yield return new Finding(
-            Severity.Note,
-            "upgrade",
-            null,
+        yield return new Topic("upgrade").Note(
             "Failed messages are not parked, nor stored types recorded, until all members run this release and have responded.",
-            "Finish the rolling update, and start the members that are down.")
+            "Finish the rolling update, and start the members that are down.") with
         {
             Groups = overview.AwaitingUpgrade,
         };
@@ -65,25 +55,16 @@ internal static class ActorFindings
             $"{kind.Name} has {Readable.Number(count)} {(count == 1 ? "message" : "messages")} {status}.";
         var held = behind == 0 ? "" : $" Later ones of the same senders are held up: {Readable.Number(behind)}.";
         if (parked > 0)
-            yield return new Finding(
-                Severity.Warning,
-                Messages,
-                null,
+            yield return Messages.Warning(
                 Has(parked, "parked after the last attempt") + held,
                 "Read the errors with raft messages --status parked. Remove their cause, then use raft messages resend.");
         if (waiting > 0)
-            yield return new Finding(
-                Severity.Warning,
-                Messages,
-                null,
+            yield return Messages.Warning(
                 Has(waiting, "waiting for a build that knows the type and can read the state") + (parked > 0 ? "" : held),
                 "raft messages --status waiting says what is missing. Finish the deploy, or return to a build that has it; "
                 + "the messages then go on by themselves.");
         if (retrying > 0)
-            yield return new Finding(
-                Severity.Note,
-                Messages,
-                null,
+            yield return Messages.Note(
                 Has(retrying, "to try again after a failure") + (parked + waiting > 0 ? "" : held),
                 "raft messages --status retrying shows the errors.");
     }

@@ -9,7 +9,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class AkkaRule
 {
-    private const string Subject = "akka cluster";
+    private static readonly Topic Subject = new("akka cluster");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -17,34 +17,24 @@ internal static class AkkaRule
         var ghosts = facts.Akka.Where(
             a => a is { IsReachable: true, NodeId: { } node } && facts.Members.Count > 0 && !IsKnown(facts, node));
         foreach (var ghost in ghosts)
-            findings.Add(new Finding(
-                Severity.Warning,
-                Subject,
-                ghost.NodeId,
+            findings.Add(Subject.About(ghost.NodeId).Warning(
                 $"{ghost.NodeId} at {ghost.Address} is in the Akka cluster but is not a member of the Raft group.",
                 $"If it was started by mistake, for example with the wrong {facts.Names.NodeId} or {facts.Names.Data}, "
                 + "stop it."));
         var names = facts.Akka.Where(a => a.NodeId is not null).GroupBy(a => a.NodeId!.Value);
         foreach (var twice in names.Where(g => g.Count(a => a.IsReachable) > 1))
-            findings.Add(new Finding(
-                Severity.Problem,
-                Subject,
-                twice.Key,
+            findings.Add(Subject.About(twice.Key).Problem(
                 $"Several processes run as {twice.Key}: {Sentence.List(twice.Select(a => a.Address))}.",
                 "Two processes with one node id can lose acknowledged writes. Stop all of them except the one with the right "
                 + $"{facts.Names.Data}."));
         foreach (var absent in facts.Akka.Where(a => !a.IsReachable && !IsBack(facts, a)))
-            findings.Add(new Finding(
-                Severity.Note,
-                Subject,
-                absent.NodeId,
+            findings.Add(Subject.About(absent.NodeId).Note(
                 $"{(absent.NodeId is { } node ? $"{node} at " : "")}{absent.Address} ({string.Join(", ", absent.Roles)}) is "
                 + "in the Akka cluster but is unreachable.",
                 "Start it again. The cluster removes a process that is gone for good (see docs/operate/partition.md); until "
                 + "then, others may take longer to join."));
         if (findings.Count == 0 && facts.Akka.Count > 0)
-            findings.Add(new Finding(
-                Severity.Ok, Subject, null, $"All {facts.Akka.Count} processes of the Akka cluster are reachable."));
+            findings.Add(Subject.Ok($"All {facts.Akka.Count} processes of the Akka cluster are reachable."));
         return findings;
     }
 

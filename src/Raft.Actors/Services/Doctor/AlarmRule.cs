@@ -9,18 +9,12 @@ internal static class AlarmRule
     {
         NodeStatus[] nodes = [.. facts.Nodes.Select(node => node.Status).OfType<NodeStatus>()];
         foreach (var node in nodes.Where(node => node.TamperAlarm is not null))
-            yield return new Finding(
-                Severity.Problem,
-                "tampering",
-                node.NodeId,
+            yield return new Topic("tampering").About(node.NodeId).Problem(
                 $"{node.NodeId} reports: {node.TamperAlarm}",
                 $"Keep all data folders and the log of {node.NodeId}, which holds the evidence. Then follow docs/signed-log.md.");
         foreach (var finding in OfStateMachines(nodes)) yield return finding;
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
-            yield return new Finding(
-                Severity.Problem,
-                "space",
-                node.NodeId,
+            yield return new Topic("space").About(node.NodeId).Problem(
                 node.SpaceAlarm!,
                 "Reads and deletions still work. Other writes resume automatically when the leader has space.");
     }
@@ -28,24 +22,17 @@ internal static class AlarmRule
     /// <summary>All nodes report the same difference, so each text appears once.</summary>
     private static IEnumerable<Finding> OfStateMachines(NodeStatus[] nodes)
     {
-        const string Subject = "state machine";
+        var subject = new Topic("state machine");
         const string Page = "docs/operate/state-machine.md";
         foreach (var node in nodes.Where(node => node.ApplyAlarm is not null))
-            yield return new Finding(
-                Severity.Problem, Subject, node.NodeId, node.ApplyAlarm!, $"Take the stack before a restart, and see {Page}.");
+            yield return subject.About(node.NodeId).Problem(
+                node.ApplyAlarm!, $"Take the stack before a restart, and see {Page}.");
         foreach (var same in nodes.Where(node => node.DivergenceAlarm is not null).GroupBy(node => node.DivergenceAlarm!))
-            yield return new Finding(
-                Severity.Problem,
-                Subject,
-                same.FirstOrDefault(node => node.HasDiverged)?.NodeId,
-                same.Key,
-                $"Keep the data of all nodes, and follow {Page}.");
+            yield return subject.About(same.FirstOrDefault(node => node.HasDiverged)?.NodeId).Problem(
+                same.Key, $"Keep the data of all nodes, and follow {Page}.");
         var skipped = nodes.SelectMany(node => node.SkippedCommands).Distinct().Order().ToArray();
         if (skipped.Length > 0)
-            yield return new Finding(
-                Severity.Note,
-                Subject,
-                null,
+            yield return subject.Note(
                 $"An operator had commands skipped. Their indexes: {string.Join(", ", skipped)}.",
                 "Keep raft.skip-commands on all nodes, new ones included.");
     }

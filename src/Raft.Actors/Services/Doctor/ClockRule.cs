@@ -5,7 +5,7 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks how far the wall clocks of the nodes differ, and whether that matters.</summary>
 internal static class ClockRule
 {
-    private const string Subject = "clocks";
+    private static readonly Topic Subject = new("clocks");
     private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Large = TimeSpan.FromMinutes(1);
 
@@ -21,17 +21,14 @@ internal static class ClockRule
         var difference = worst.Ahead.Duration();
         if (difference < Noticeable)
         {
-            yield return new Finding(
-                Severity.Ok, Subject, null, $"The clocks differ by at most {Readable.Duration(difference)}.");
+            yield return Subject.Ok($"The clocks differ by at most {Readable.Duration(difference)}.");
             yield break;
         }
 
         var areLeasesOn = facts.Diagnostics.Any(e => e.Setting("raft.lease-reads") == "on");
         var way = worst.Ahead > TimeSpan.Zero ? "ahead of" : "behind";
-        yield return new Finding(
+        yield return Subject.About(worst.NodeId).Report(
             areLeasesOn || difference >= Large ? Severity.Warning : Severity.Note,
-            Subject,
-            worst.NodeId,
             $"The clock of {worst.NodeId} is {Readable.Duration(difference)} {way} the clock of {worst.At}.",
             areLeasesOn
                 ? "Leases depend on elapsed time, not on the time of day, so this alone does not break them. But "

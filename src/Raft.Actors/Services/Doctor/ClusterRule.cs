@@ -8,7 +8,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class ClusterRule
 {
-    private const string Subject = "cluster";
+    private static readonly Topic Subject = new("cluster");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -18,16 +18,13 @@ internal static class ClusterRule
         var findings = answers[false].Select(n => IsForeign(n.Status!, n.Node.Address, cluster, own, facts.Names))
             .Concat(Members(own, facts.Names)).Concat(Addresses(own, facts.Names)).ToList();
         if (findings.Count == 0)
-            findings.Add(new Finding(
-                Severity.Ok, Subject, null, $"All responding nodes belong to cluster {cluster} and name the same members."));
+            findings.Add(Subject.Ok($"All responding nodes belong to cluster {cluster} and name the same members."));
         return findings;
     }
 
     private static Finding IsForeign(
-        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own, SettingNames names) => new(
-        Severity.Problem,
-        Subject,
-        node.NodeId,
+        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own,
+        SettingNames names) => Subject.About(node.NodeId).Problem(
         $"{node.NodeId} at {address} belongs to cluster {node.ClusterId}, but {Names(own)} "
         + $"{(own.Length > 1 ? "belong" : "belongs")} to cluster {cluster}.",
         node.ClusterId.IsSiblingOf(cluster)
@@ -48,10 +45,7 @@ internal static class ClusterRule
         var newest = own.Max(s => s.CommitIndex);
         var lists = own.Where(s => !s.IsRemoved && s.LastLogIndex >= newest).GroupBy(s => MembersOf(s)).ToArray();
         if (lists.Length < 2) yield break;
-        yield return new Finding(
-            Severity.Problem,
-            Subject,
-            null,
+        yield return Subject.Problem(
             $"The nodes name different members: {string.Join("; ", lists.Select(list => $"{list.Key} on {Names(list)}"))}.",
             $"Compare {names.Members} on all nodes, and restart the node that differs with the list of the others.");
     }
@@ -63,10 +57,7 @@ internal static class ClusterRule
         group entry by entry.NodeId into member
         let places = member.GroupBy(m => m.Address, m => m.At).ToArray()
         where places.Length > 1
-        select new Finding(
-            Severity.Warning,
-            Subject,
-            member.Key,
+        select Subject.About(member.Key).Warning(
             $"The nodes reach {member.Key} at different addresses: "
                 + $"{string.Join("; ", places.Select(p => $"{p.Key} on {Names(p)}"))}.",
             $"Unless {member.Key} has just moved, one address is wrong. Compare {names.Members} on all nodes with "

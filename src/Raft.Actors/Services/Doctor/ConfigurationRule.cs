@@ -6,7 +6,7 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks that the nodes are configured alike and that their configuration is sensible.</summary>
 internal static class ConfigurationRule
 {
-    private const string Subject = "configuration";
+    private static readonly Topic Subject = new("configuration");
 
     /// <summary>
     /// Settings that must match for safety: a lease is safe only if all nodes agree on them (dissertation §6.4.1).
@@ -34,7 +34,7 @@ internal static class ConfigurationRule
     {
         var findings = Differences(facts).Concat(facts.Diagnostics.SelectMany(node => Risks(node, facts.Names))).ToList();
         if (findings.Count == 0 && facts.Diagnostics.Count > 0)
-            findings.Add(new Finding(Severity.Ok, Subject, null, "All responding nodes have the same configuration."));
+            findings.Add(Subject.Ok("All responding nodes have the same configuration."));
         return findings;
     }
 
@@ -53,10 +53,8 @@ internal static class ConfigurationRule
                 : Common.Contains(key) ? Severity.Warning
                 : Severity.Note;
             var what = string.Join("; ", values.Select(v => $"'{v.Key}' on {Sentence.List(v)}"));
-            yield return new Finding(
+            yield return Subject.Report(
                 severity,
-                Subject,
-                null,
                 $"{key} differs: {what}.",
                 severity switch
                 {
@@ -106,5 +104,5 @@ internal static class ConfigurationRule
     }
 
     private static Finding Risk(Severity severity, NodeDiagnostics node, string what, string advice) =>
-        new(severity, Subject, node.NodeId, $"{node.NodeId} {what}.", advice);
+        Subject.About(node.NodeId).Report(severity, $"{node.NodeId} {what}.", advice);
 }

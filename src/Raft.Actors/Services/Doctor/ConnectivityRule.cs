@@ -10,7 +10,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class ConnectivityRule
 {
-    private const string Subject = "connectivity";
+    private static readonly Topic Subject = new("connectivity");
 
     /// <summary>Diagnostics take less time than this; a ping received before belongs to an earlier run.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromSeconds(3);
@@ -29,8 +29,8 @@ internal static class ConnectivityRule
         findings.AddRange(facts.Silent.Select(n => OfSilent(facts, n)));
         if (facts.Members.Count == 0 && facts.Expected > facts.Nodes.Count) findings.Add(Missing(facts));
         if (findings.Count == 0 && names.Length > 1)
-            findings.Add(new Finding(
-                Severity.Ok, Subject, null, "All nodes reach each other, with a round trip of at most "
+            findings.Add(Subject.Ok(
+                "All nodes reach each other, with a round trip of at most "
                     + $"{Readable.Duration(Slowest(facts))}."));
         return findings;
     }
@@ -46,26 +46,17 @@ internal static class ConnectivityRule
         var aReachesB = Answered(atA) || Answered(atB) || Heard(atB);
         var bReachesA = Answered(atA) || Answered(atB) || Heard(atA);
         if (aReachesB && bReachesA)
-            return new Finding(
-                Severity.Warning,
-                Subject,
-                Answered(atA) ? b : a,
+            return Subject.About(Answered(atA) ? b : a).Warning(
                 $"{a} and {b} reach each other, but some responses took longer than a second.",
                 "One of them is overloaded, or the network drops packets. Check CPU, memory and log of both.");
         return aReachesB ? OneWay(facts, b, a)
             : bReachesA ? OneWay(facts, a, b)
-            : new Finding(
-                Severity.Problem,
-                Subject,
-                null,
+            : Subject.Problem(
                 $"{a} and {b} can't reach each other.",
                 $"Check the network between them, and that each can reach the other's {facts.Names.Remote}.");
     }
 
-    private static Finding OneWay(ClusterFacts facts, NodeId from, NodeId to) => new(
-        Severity.Problem,
-        Subject,
-        from,
+    private static Finding OneWay(ClusterFacts facts, NodeId from, NodeId to) => Subject.About(from).Problem(
         $"{from} can't reach {to}, but {to} reaches {from}.",
         $"Allow connections from {from} to {to}'s {facts.Names.Remote}: check firewall rules, and how {from} resolves the "
         + "address. If the network is fine, their connection is stuck: "
@@ -77,10 +68,7 @@ internal static class ConnectivityRule
         where !follower.IsReached
             && facts.ViewOf(follower.NodeId) is { Status: not null }
             && facts.DiagnosticsOf(follower.NodeId) is not null
-        select new Finding(
-            Severity.Problem,
-            Subject,
-            follower.NodeId,
+        select Subject.About(follower.NodeId).Problem(
             $"The leader {leader.NodeId} can't reach {follower.NodeId}, although both respond here.",
             $"Check the logs of both. If they do not show the cause: {Restarting.Advice(facts, follower.NodeId)}");
 
@@ -92,24 +80,15 @@ internal static class ConnectivityRule
             .Where(e => e.NodeId != facts.SeenFrom && PeerViewOf(facts, e.NodeId, silent) is { } seen && Answered(seen))
             .Select(e => e.NodeId.Value).ToArray();
         if (facts.ViewOf(silent) is { Status: not null })
-            return new Finding(
-                Severity.Note,
-                Subject,
-                silent,
+            return Subject.About(silent).Note(
                 $"{silent} responds to {from} but does not report its connections.",
                 "It is unknown whether it and the others reach each other. It may be overloaded; run raft doctor again.");
         if (reaching.Length == 0)
-            return new Finding(
-                Severity.Warning,
-                Subject,
-                silent,
+            return Subject.About(silent).Warning(
                 $"No node that responds to {from} can reach {silent}: it is down or disconnected.",
                 "Check that its process is running. If it is, check the network, and that the others can reach its "
                 + $"{facts.Names.Remote}.");
-        return OneWayTo(facts, silent) ?? new Finding(
-            Severity.Problem,
-            Subject,
-            silent,
+        return OneWayTo(facts, silent) ?? Subject.About(silent).Problem(
             $"{silent} is up: {Sentence.List(reaching)} {(reaching.Length > 1 ? "reach" : "reaches")} it, but "
             + $"{from} can't.",
             $"Check the network between {from} and {silent}.");
@@ -128,10 +107,7 @@ internal static class ConnectivityRule
         return hearsSelf == isHeard ? null : hearsSelf ? OneWay(facts, silent, self) : OneWay(facts, self, silent);
     }
 
-    private static Finding Missing(ClusterFacts facts) => new(
-        Severity.Warning,
-        Subject,
-        null,
+    private static Finding Missing(ClusterFacts facts) => Subject.Warning(
         $"{facts.Nodes.Count} nodes are known here, but {facts.Expected} are expected (raft.bootstrap-expect).",
         $"Start the missing nodes, and check that their {facts.Names.Seeds} name the same lighthouse or node.");
 

@@ -8,7 +8,7 @@ internal static class DatabaseRule
     /// <summary>The diagnostics of a database begin with it in place of a folder.</summary>
     public const string Product = "PostgreSQL";
 
-    private const string Subject = "database";
+    private static readonly Topic Subject = new("database");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -16,11 +16,7 @@ internal static class DatabaseRule
         var findings = nodes.SelectMany(e => Look(e, e.Disk!, facts.Names)).ToList();
         var commits = nodes.SelectMany(e => e.Disk!.SyncMicroseconds).ToArray();
         if (findings.Count == 0 && commits.Length > 0)
-            findings.Add(new Finding(
-                Severity.Ok,
-                Subject,
-                null,
-                $"PostgreSQL commits durably. {SyncSpeed.Describe("commit", commits)}"));
+            findings.Add(Subject.Ok($"PostgreSQL commits durably. {SyncSpeed.Describe("commit", commits)}"));
         return findings;
     }
 
@@ -31,19 +27,14 @@ internal static class DatabaseRule
     private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk, SettingNames names)
     {
         if (disk.Problem is { } problem)
-            yield return Of(
-                node,
+            yield return Subject.About(node.NodeId).Problem(
                 $"{node.NodeId} {problem}",
                 "This node is down until the database works, and then starts automatically. Check the server.");
         if (disk.JournalMode.Contains(" off", StringComparison.Ordinal))
-            yield return Of(
-                node,
+            yield return Subject.About(node.NodeId).Problem(
                 $"{disk.Folder}, which holds the journal of {node.NodeId}, has {disk.JournalMode}: a power failure can lose "
                 + "acknowledged writes.",
                 "Set fsync = on and synchronous_commit = on, and reload the server's configuration.");
         if (SyncSpeed.Check(Subject, node, disk, "Give PostgreSQL a faster disk", names) is { } speed) yield return speed;
     }
-
-    private static Finding Of(NodeDiagnostics node, string what, string advice) =>
-        new(Severity.Problem, Subject, node.NodeId, what, advice);
 }

@@ -6,19 +6,15 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks that there is a leader, and if not, explains why.</summary>
 internal static class LeaderRule
 {
-    private const string Subject = "leader";
+    private static readonly Topic Subject = new("leader");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         if (facts.Leader is { } leader)
         {
-            yield return new Finding(
-                Severity.Ok, Subject, leader.NodeId, $"{leader.NodeId} is the leader in term {leader.Term}.");
+            yield return Subject.About(leader.NodeId).Ok($"{leader.NodeId} is the leader in term {leader.Term}.");
             foreach (var other in facts.Nodes.Select(n => n.Status).OfType<NodeStatus>().Where(s => IsDeposed(s, leader)))
-                yield return new Finding(
-                    Severity.Warning,
-                    Subject,
-                    other.NodeId,
+                yield return Subject.About(other.NodeId).Warning(
                     $"{other.NodeId} still considers itself the leader of term {other.Term}, but {leader.NodeId} is the leader "
                     + $"in term {leader.Term}.",
                     "It can't commit anything and steps down when it learns of the new term. If it does not, see the findings "
@@ -34,7 +30,7 @@ internal static class LeaderRule
 
         var answering = facts.Members.Count(facts.TakesPart);
         var advice = AfterLoss(facts) ?? Advice(facts, answering);
-        yield return new Finding(Severity.Problem, Subject, null, ClusterView.DescribeMissingLeader(facts.Nodes), advice);
+        yield return Subject.Problem(ClusterView.DescribeMissingLeader(facts.Nodes), advice);
     }
 
     /// <summary>Reports a leader that others follow but that does not respond here.</summary>
@@ -47,10 +43,7 @@ internal static class LeaderRule
             .ToArray() ?? [];
         if (following.Length == 0) return null;
         var leader = following[0].LeaderId!.Value;
-        return new Finding(
-            Severity.Warning,
-            Subject,
-            leader,
+        return Subject.About(leader).Warning(
             $"{Sentence.List(following.Select(s => s.NodeId.Value))} "
             + $"{(following.Length > 1 ? "follow" : "follows")} {leader} in term "
             + $"{newest!.Key}, which does not respond to {(facts.SeenFrom is { } self ? self.Value : "this gateway")}.",

@@ -37,10 +37,8 @@ internal static class LimitsRule
         var (things, refused, advice) = LimitTexts.Of(limit.Name, names);
         var isFull = refuses && refused is not null && limit.Used >= limit.Max;
         Func<long, string> amount = limit.Name.Contains("bytes", StringComparison.Ordinal) ? Readable.Bytes : Readable.Grouped;
-        return new Finding(
+        return new Topic("limits").About(node).Report(
             isFull ? Severity.Problem : Severity.Warning,
-            "limits",
-            node,
             $"{node?.Value ?? "This process"} has {amount(limit.Used)} {things}, and the limit is {amount(limit.Max)}."
             + (refused is null ? "" : isFull ? $" It refuses {refused}." : $" At the limit, {refused} are refused."),
             advice);

@@ -9,7 +9,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class LinksRule
 {
-    private const string Subject = "links";
+    private static readonly Topic Subject = new("links");
 
     /// <summary>Older replacements are not reported.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromMinutes(10);
@@ -20,17 +20,13 @@ internal static class LinksRule
             .SelectMany(e => e.Peers.Select(peer => Renewed(e.NodeId, peer)))
             .OfType<Finding>().ToList();
         if (findings.Count == 0 && facts.Diagnostics.Count > 1)
-            findings.Add(new Finding(
-                Severity.Ok, Subject, null, $"No connection had to be replaced in the last {Readable.Duration(Recently)}."));
+            findings.Add(Subject.Ok($"No connection had to be replaced in the last {Readable.Duration(Recently)}."));
         return findings;
     }
 
     private static Finding? Renewed(NodeId node, PeerView peer) =>
         peer.LinkRenewedMillisecondsAgo is { } ago && ago < Recently.TotalMilliseconds
-            ? new Finding(
-                Severity.Warning,
-                Subject,
-                node,
+            ? Subject.About(node).Warning(
                 $"{node} replaced its connection to {peer.NodeId} {peer.LinkRenewals} "
                 + $"{(peer.LinkRenewals == 1 ? "time" : "times")}, last "
                 + $"{Readable.Duration(TimeSpan.FromMilliseconds(ago))} ago: the connection was open but delivered nothing.",

@@ -5,7 +5,7 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks that all members take part, and how many more may fail.</summary>
 internal static class MembersRule
 {
-    private const string Subject = "members";
+    private static readonly Topic Subject = new("members");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -17,35 +17,27 @@ internal static class MembersRule
         if (NonMembersRule.Joint(facts) is { } joint) findings.Add(joint);
         else if (well >= facts.Majority && facts.Members.Count > 1) findings.Add(Tolerance(facts, well));
         if (facts.Members.Count == 1)
-            findings.Add(new Finding(
-                Severity.Note, Subject, null, "The group has one member. While it is down, the group is "
-                    + "unavailable.", "A group of three members tolerates the failure of one."));
+            findings.Add(Subject.Note(
+                "The group has one member. While it is down, the group is "
+                    + "unavailable.",
+                "A group of three members tolerates the failure of one."));
         return findings;
     }
 
     private static Finding? Look(ClusterFacts facts, NodeId member) => facts.ViewOf(member) switch
     {
-        null or { Node.Address: "", IsReachable: false } => new Finding(
-            Severity.Warning,
-            Subject,
-            member,
+        null or { Node.Address: "", IsReachable: false } => Subject.About(member).Warning(
             $"The address of member {member} is unknown.",
             $"It has not joined the Akka cluster since this process started. Start it, and check its {facts.Names.Seeds}."),
         { Down: { } down } => IsDown(down),
-        { Status.AwaitsReadmission: true } => new Finding(
-            Severity.Warning,
-            Subject,
-            member,
+        { Status.AwaitsReadmission: true } => Subject.About(member).Warning(
             $"{member} lost all or part of its journal. It follows, but does not count towards a majority until it is "
             + "readmitted.",
             facts.Members.Count == 1
                 ? "No other member can readmit it. Put its journal back, or follow docs/operate/lost-majority.md."
                 : "The leader readmits it automatically, with a majority of the other members. Keep them running and do not "
                     + "delete their data."),
-        { IsReachable: false } => new Finding(
-            Severity.Warning,
-            Subject,
-            member,
+        { IsReachable: false } => Subject.About(member).Warning(
             $"{member} at {facts.ViewOf(member)!.Node.Address} does not respond"
             + $"{(facts.SeenFrom is { } from ? $" to {from}" : "")}.",
             "Check that its process is running; its log says why it stopped. See also the findings on connectivity. If it is "
@@ -56,16 +48,10 @@ internal static class MembersRule
 
     /// <summary>Reports an unavailable node.</summary>
     public static Finding IsDown(NodeDown down) => down.IsHalted
-        ? new Finding(
-            Severity.Problem,
-            Subject,
-            down.NodeId,
+        ? Subject.About(down.NodeId).Problem(
             $"{down.NodeId} halted: {down.Reason.TrimEnd('.')}.",
             "It stays down until you remove the cause and start it again. See docs/operate/README.md for each cause.")
-        : new Finding(
-            Severity.Warning,
-            Subject,
-            down.NodeId,
+        : Subject.About(down.NodeId).Warning(
             $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}.",
             "It retries automatically, unless the reason asks for a step of yours. See its log for the failure.");
 
@@ -74,9 +60,10 @@ internal static class MembersRule
         var spare = well - facts.Majority;
         var what = $"{well} of {facts.Members.Count} members take part, {facts.Majority} are needed";
         return spare > 0
-            ? new Finding(Severity.Ok, Subject, null, $"{what}, so {spare} more may fail.")
-            : new Finding(
-                Severity.Warning, Subject, null, $"{what}: one more failure stops writes.", "Start the missing members again, "
+            ? Subject.Ok($"{what}, so {spare} more may fail.")
+            : Subject.Warning(
+                $"{what}: one more failure stops writes.",
+                "Start the missing members again, "
                     + "with their data.");
     }
 }

@@ -7,7 +7,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class NonMembersRule
 {
-    private const string Subject = "members";
+    private static readonly Topic Subject = new("members");
 
     /// <summary>Returns a finding for each node without a vote.</summary>
     public static IEnumerable<Finding> Check(ClusterFacts facts)
@@ -40,10 +40,8 @@ internal static class NonMembersRule
             var voters = members.Where(m => m.Phase != absent).Select(m => m.NodeId).ToArray();
             return voters.Count(facts.TakingPart.Contains) < Quorums.Majority.Of(voters.Length);
         });
-        return new Finding(
+        return Subject.Report(
             isStuck ? Severity.Problem : Severity.Note,
-            Subject,
-            null,
             $"The voters are changing: {Sentence.List(members.Where(m => m.Phase != MemberPhase.Stable).Select(Describe))}. "
             + "Until this is done, a majority of the old and one of the new voters is needed.",
             isStuck
@@ -60,34 +58,21 @@ internal static class NonMembersRule
 
     private static Finding OfLearner(LearnerStatus learner) => learner switch
     {
-        { IsReached: false } => new Finding(
-            Severity.Warning,
-            Subject,
-            learner.NodeId,
+        { IsReached: false } => Subject.About(learner.NodeId).Warning(
             $"The learner {learner.NodeId} does not respond to the leader.",
             $"Check that its process is running. If it is gone for good, run raft members remove {learner.NodeId}."),
-        { WillVote: true } => new Finding(
-            Severity.Note,
-            Subject,
-            learner.NodeId,
+        { WillVote: true } => Subject.About(learner.NodeId).Note(
             $"{learner.NodeId} is a learner that gets a vote once it has caught up"
             + $"{(learner.CaughtUpPercent is { } percent ? $"; it has {percent} %" : "")}.",
             $"raft members shows the progress; raft members remove {learner.NodeId} cancels the change."),
-        _ => new Finding(
-            Severity.Ok, Subject, learner.NodeId, $"{learner.NodeId} is a learner: it follows without a vote.", null),
+        _ => Subject.About(learner.NodeId).Ok($"{learner.NodeId} is a learner: it follows without a vote."),
     };
 
-    private static Finding Waits(NodeDown node) => new(
-        Severity.Note,
-        Subject,
-        node.NodeId,
+    private static Finding Waits(NodeDown node) => Subject.About(node.NodeId).Note(
         $"{node.NodeId} is not a member of the group: {node.Reason.TrimEnd('.')}.",
         $"To add it, run raft members add {node.NodeId}. If it was started by mistake, stop it.");
 
-    private static Finding WasRemoved(NodeId node) => new(
-        Severity.Note,
-        Subject,
-        node,
+    private static Finding WasRemoved(NodeId node) => Subject.About(node).Note(
         $"{node} was removed from the group and gets no more entries.",
         $"Stop it, or add it again with raft members add {node}.");
 }

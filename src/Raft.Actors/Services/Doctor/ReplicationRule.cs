@@ -10,7 +10,7 @@ internal static class ReplicationRule
     /// <summary>A lag of more entries than this is more than what is in flight under load.</summary>
     public const long Far = 10_000;
 
-    private const string Subject = "replication";
+    private static readonly Topic Subject = new("replication");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -20,10 +20,7 @@ internal static class ReplicationRule
         var findings = members.SelectMany(s => Look(s, leader)).ToList();
         findings.AddRange(members.Select(s => Stuck(facts, s, leader)).OfType<Finding>());
         if (findings.Count == 0)
-            findings.Add(new Finding(
-                Severity.Ok,
-                Subject,
-                null,
+            findings.Add(Subject.Ok(
                 $"The logs of all responding nodes are up to date: {Readable.Grouped(leader.LastLogIndex.Value)} entries."));
         return findings;
     }
@@ -41,10 +38,7 @@ internal static class ReplicationRule
         var isStalled = known is { IsReached: true } && known.Stalled >= FollowerStatus.TooLong;
         if (node.NodeId == leader.NodeId || !(hasStood || isStalled)) return null;
         var since = isStalled ? $"for {Readable.Duration(known!.Stalled)}" : "between two checks";
-        return new Finding(
-            Severity.Problem,
-            Subject,
-            node.NodeId,
+        return Subject.About(node.NodeId).Problem(
             $"{node.NodeId} makes no progress: its log ends at index {Readable.Grouped(node.LastLogIndex.Value)} of "
             + $"{Readable.Grouped(leader.CommitIndex.Value)} committed entries, and it received none {since}.",
             "Until it does, it does not count towards a majority. Check its log, its disk and the leader's log. If they do not "
@@ -55,25 +49,16 @@ internal static class ReplicationRule
     {
         var behind = leader.LastLogIndex.Value - node.LastLogIndex.Value;
         if (behind > Far)
-            yield return new Finding(
-                Severity.Warning,
-                Subject,
-                node.NodeId,
+            yield return Subject.About(node.NodeId).Warning(
                 $"{node.NodeId} is {Readable.Grouped(behind)} entries behind the leader.",
                 "After a start it catches up by itself; run raft doctor again. If it does not, see the findings on disk and "
                 + "connectivity.");
         if (node.CommitIndex.Value - node.LastApplied.Value is > Far and var unapplied)
-            yield return new Finding(
-                Severity.Warning,
-                Subject,
-                node.NodeId,
+            yield return Subject.About(node.NodeId).Warning(
                 $"{node.NodeId} has {Readable.Grouped(unapplied)} committed entries that its state machine has not applied.",
                 "Its state machine is slower than the writes. raft actors shows its queue.");
         if (node.NodeId == leader.NodeId && node.LastLogIndex.Value - node.CommitIndex.Value is > Far and var uncommitted)
-            yield return new Finding(
-                Severity.Warning,
-                Subject,
-                node.NodeId,
+            yield return Subject.About(node.NodeId).Warning(
                 $"The leader has {Readable.Grouped(uncommitted)} uncommitted entries.",
                 "A majority is slower than the writes, or unreachable. See the findings on disk and connectivity.");
     }

@@ -9,7 +9,7 @@ namespace Raft.Actors.Doctor;
 /// </summary>
 internal static class ServiceDiagnosis
 {
-    private const string Subject = "groups";
+    private static readonly Topic Subject = new("groups");
 
     /// <returns>The facts about the first group, and the findings, worst first.</returns>
     public static async Task<(ClusterFacts Facts, IReadOnlyList<Finding> Findings)> RunAsync(
@@ -35,10 +35,7 @@ internal static class ServiceDiagnosis
 
     private static Finding[] Wrong(ClusterFacts facts) => [.. Diagnosis.OfGroupIn(facts).Where(f => f.Severity != Severity.Ok)];
 
-    private static Finding Absent(ServedGroup group, ClusterFacts first) => new(
-        Severity.Warning,
-        Subject,
-        first.SeenFrom,
+    private static Finding Absent(ServedGroup group, ClusterFacts first) => Subject.About(first.SeenFrom).Warning(
         $"{first.SeenFrom} can't run the group: {group.Problem}.",
         "Remove the cause and restart it. Until then, ask another process about this group.");
 
@@ -49,6 +46,6 @@ internal static class ServiceDiagnosis
             .Select(same => same.Key with { Groups = [.. same] });
         var well = groups.Count(group => group.Findings.All(finding => finding.Severity < Severity.Warning));
         var what = $"{well} of {groups.Length} groups have a leader and all their members, and are up to date.";
-        return well == 0 ? merged : merged.Append(new Finding(Severity.Ok, Subject, null, what));
+        return well == 0 ? merged : merged.Append(Subject.Ok(what));
     }
 }

@@ -7,10 +7,7 @@ internal static class SnapshotRule
 {
     public static IEnumerable<Finding> Check(ClusterFacts facts) =>
         facts.Nodes.Select(node => node.Status).OfType<NodeStatus>().Where(status => status.SnapshotProblem is not null).Select(
-            status => new Finding(
-                Severity.Warning,
-                "snapshots",
-                status.NodeId,
+            status => new Topic("snapshots").About(status.NodeId).Warning(
                 status.SnapshotProblem!,
                 status.HasLostState
                     ? "Another node sends it. Restart no other node until then, and check the disk if the store was damaged."

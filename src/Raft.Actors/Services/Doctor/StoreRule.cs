@@ -6,17 +6,14 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks that the processes can have state stores, and counts the data that they keep without using it.</summary>
 internal static class StoreRule
 {
-    private const string Subject = "state store";
+    private static readonly Topic Subject = new("state store");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         foreach (var node in facts.Diagnostics)
         {
             if (node.Stores?.WhyUnusable is { } why)
-                yield return new Finding(
-                    Severity.Warning,
-                    Subject,
-                    node.NodeId,
+                yield return Subject.About(node.NodeId).Warning(
                     $"{node.NodeId} can't use state stores, because {why}. A state that is not in one stays in memory.",
                     "Run it on a supported platform with the library beside it. If it has never had a state store, you can set "
                         + "raft.state-store = off and a quota that fits its memory instead.");
@@ -25,20 +22,14 @@ internal static class StoreRule
         }
     }
 
-    private static Finding OfKept(NodeId node, IReadOnlyList<string> groups) => new(
-        Severity.Warning,
-        Subject,
-        node,
+    private static Finding OfKept(NodeId node, IReadOnlyList<string> groups) => Subject.About(node).Warning(
         groups is [var only]
             ? $"{node} keeps the journal of group {only}, which it no longer runs."
             : $"{node} keeps the journals of {groups.Count} groups that it no longer runs, such as {groups[0]}.",
         "The service has gone on without that data: see docs/placement.md. If you don't need it, delete the folder kept-journals "
             + "in the node's data folder, which ends this warning.");
 
-    private static Finding OfUnused(NodeId node, StoreDiagnostics stores) => new(
-        Severity.Warning,
-        Subject,
-        node,
+    private static Finding OfUnused(NodeId node, StoreDiagnostics stores) => Subject.About(node).Warning(
         stores.Unused == 1
             ? $"{node} keeps a state store of {Readable.Bytes(stores.UnusedBytes)} that no journal uses: {stores.FirstUnused}."
             : $"{node} keeps {stores.Unused} state stores of {Readable.Bytes(stores.UnusedBytes)} that no journal uses, such as "

@@ -12,7 +12,7 @@ internal static class SyncSpeed
     /// <param name="disk">Its measurements.</param>
     /// <param name="remedy">What makes it faster, as the beginning of a sentence.</param>
     /// <param name="names">The names of the settings.</param>
-    public static Finding? Check(string subject, NodeDiagnostics node, DiskDiagnostics disk, string remedy, SettingNames names)
+    public static Finding? Check(Topic subject, NodeDiagnostics node, DiskDiagnostics disk, string remedy, SettingNames names)
     {
         if (disk.SyncMicroseconds.Count == 0) return null;
         if (node.Time("raft.heartbeat-interval") is not { } heartbeat
@@ -21,17 +21,11 @@ internal static class SyncSpeed
         var median = TimeSpan.FromMicroseconds(Median(disk.SyncMicroseconds));
         var slowest = TimeSpan.FromMicroseconds(disk.SyncMicroseconds.Max());
         if (median > election / 2)
-            return new Finding(
-                Severity.Problem,
-                subject,
-                node.NodeId,
+            return subject.About(node.NodeId).Problem(
                 $"A synced write on {node.NodeId} takes {Readable.Duration(median)}, more than half of the shortest election "
                 + $"timeout ({Readable.Duration(election)}): votes arrive too late, and leaders step down.",
                 $"{remedy}, or raise {names.ElectionTimeoutMin} and {names.ElectionTimeoutMax} on all nodes.");
-        return slowest <= heartbeat ? null : new Finding(
-            Severity.Warning,
-            subject,
-            node.NodeId,
+        return slowest <= heartbeat ? null : subject.About(node.NodeId).Warning(
             $"One of {disk.SyncMicroseconds.Count} synced writes on {node.NodeId} took {Readable.Duration(slowest)}, longer than "
             + $"the heartbeat interval ({Readable.Duration(heartbeat)}).",
             "Every write waits for the disks of a majority. Check which other programs write to this disk.");

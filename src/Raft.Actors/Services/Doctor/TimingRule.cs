@@ -5,8 +5,8 @@ namespace Raft.Actors.Doctor;
 /// <summary>Checks Raft's timing requirement: a round trip takes far less time than the election timeout (Raft §5.6).</summary>
 internal static class TimingRule
 {
-    private const string Subject = "timing";
     private const int Far = 10;
+    private static readonly Topic Subject = new("timing");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -17,22 +17,16 @@ internal static class TimingRule
         var what = $"The slowest round trip between nodes takes {Readable.Duration(roundTrip)}; the shortest election timeout is "
             + $"{Readable.Duration(timeout)}";
         if (roundTrip > timeout / 2)
-            yield return new Finding(
-                Severity.Problem,
-                Subject,
-                null,
+            yield return Subject.Problem(
                 $"{what}. Nodes call elections although the leader is healthy.",
                 $"Raise {names.ElectionTimeoutMin} and {names.ElectionTimeoutMax} on all nodes to at least ten "
                 + "round trips.");
         else if (roundTrip > timeout / Far)
-            yield return new Finding(
-                Severity.Warning,
-                Subject,
-                null,
+            yield return Subject.Warning(
                 $"{what}. It should be at least ten times the round trip (Raft §5.6).",
                 $"Run raft doctor again. If it was not a single slow response, raise {names.ElectionTimeoutMin} and "
                 + $"{names.ElectionTimeoutMax} on all nodes.");
         else
-            yield return new Finding(Severity.Ok, Subject, null, $"{what}.");
+            yield return Subject.Ok($"{what}.");
     }
 }

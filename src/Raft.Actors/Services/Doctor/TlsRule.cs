@@ -8,17 +8,14 @@ internal static class TlsRule
     /// <summary>From then on, the node also warns in its log.</summary>
     public const int WarningDays = 30;
 
-    private const string Subject = "tls";
+    private static readonly Topic Subject = new("tls");
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var nodes = facts.Diagnostics.Where(node => node.Transport is not null).ToArray();
         var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!, facts.Names)).ToList();
         if (findings.Count == 0 && nodes.Length > 0)
-            findings.Add(new Finding(
-                Severity.Ok,
-                Subject,
-                null,
+            findings.Add(Subject.Ok(
                 nodes.Min(node => node.Transport!.CertificateSecondsLeft) is { } left
                     ? $"The nodes prove their names with certificates; the first expires in {Days(left)}."
                     : "The nodes have no TLS, and only processes on their machine can reach them."));
@@ -28,26 +25,18 @@ internal static class TlsRule
     private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport, SettingNames names)
     {
         if (transport.IsExposed)
-            yield return new Finding(
-                Severity.Warning,
-                Subject,
-                node,
+            yield return Subject.About(node).Warning(
                 $"{node} {names.Insecure}.",
                 $"Create certificates with raft cert, and start all processes with {names.Secure} (docs/security.md).");
         if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
-            yield return new Finding(
+            yield return Subject.About(node).Report(
                 left > 0 ? Severity.Warning : Severity.Problem,
-                Subject,
-                node,
                 $"{FirstToExpire(node, transport)} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
                 transport.ExpiringAuthority is not null
                     ? "Renew or replace the CA in the ca.pem of all processes (docs/security.md). They need no restart."
                     : $"Run raft cert node {node}, and copy the file to the node's {names.Certificates}. It needs no restart.");
         if (transport is not { RefusedConnections: 0, DroppedMessages: 0 })
-            yield return new Finding(
-                Severity.Note,
-                Subject,
-                node,
+            yield return Subject.About(node).Note(
                 $"Since its start, {node} has refused connections ({transport.RefusedConnections}) or dropped messages "
                 + $"({transport.DroppedMessages}) from other processes. Its log names them.");
     }
