@@ -56,7 +56,7 @@ public static class RaftEndpointExtensions
                 "MapRaft finds no replicated actors: call builder.Services.AddReplicatedActors() before builder.Build().");
 
         var group = endpoints.MapGroup(pattern)
-            .WithOriginGuard(new OriginGuard([.. options.Hosts], $"list the name in {options.Names.Hosts}"))
+            .Around(new OriginGuard([.. options.Hosts], $"list the name in {options.Names.Hosts}").InvokeAsync)
             .WithKnownProblems();
         var api = group.MapGroup(DashboardPage.StandardApi);
         options.Logins?.Map(group.MapGroup(DashboardPage.StandardApi), api);

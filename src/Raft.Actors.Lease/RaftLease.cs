@@ -136,10 +136,9 @@ public sealed class RaftLease : AkkaLease
         {
             callback(reason);
         }
-#pragma warning disable CA1031 // Nobody awaits the task that runs it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Nobody awaits the task that runs it.
             Log.Error(e, "The callback of the lease {0} failed.", Settings.LeaseName);
         }
     }

@@ -17,7 +17,7 @@ internal static class NodeRows
     /// <summary>Returns the number of the newest event of each journal; 0 for one that has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public static Dictionary<string, long> Highest(NpgsqlConnection connection, string[] persistenceIds) =>
-        Command(connection, $"SELECT DISTINCT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds])
+        connection.Command($"SELECT DISTINCT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds])
             .ReadAll(row => (row.GetString(0), row.GetInt64(1))).ToDictionary();
 
     /// <summary>Returns the owners of those journals that have events, ordered by name.</summary>
@@ -25,8 +25,7 @@ internal static class NodeRows
     public static IReadOnlyList<JournalOwner> Owners(NpgsqlConnection connection, string[] persistenceIds)
     {
         var events = $"FROM {Table} WHERE persistence_id = id AND identifier = {RaftSerializer.Id} AND NOT deleted";
-        var command = Command(
-            connection,
+        var command = connection.Command(
             $"""
             SELECT id, newest.manifest, newest.message FROM unnest($1) AS id
             LEFT JOIN LATERAL (SELECT manifest, message {events} AND manifest IN ({JournalOwner.Manifests})
@@ -42,25 +41,20 @@ internal static class NodeRows
     /// a deleted row, so that no query finds it.
     /// </summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public static void NoteLoss(NpgsqlConnection connection, string persistenceId, long highest, string loss)
-    {
-        using var command = Command(
-            connection,
+    public static void NoteLoss(NpgsqlConnection connection, string persistenceId, long highest, string loss) =>
+        connection.Execute(
             $"""
             INSERT INTO {Table} (created, deleted, persistence_id, sequence_number, message) VALUES (0, true, $1, $2, $3)
             ON CONFLICT DO NOTHING
             """,
             [Lost + persistenceId, highest, Encoding.UTF8.GetBytes(loss)]);
-        command.ExecuteNonQuery();
-    }
 
     /// <summary>Returns the noted losses that still count, by journal.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public static Dictionary<string, string> NotedLosses(NpgsqlConnection connection)
     {
         var name = $"substr(note.persistence_id, {Lost.Length + 1})";
-        var command = Command(
-            connection,
+        var command = connection.Command(
             $"""
             SELECT {name}, message FROM {Table} note
             WHERE note.persistence_id LIKE '{Lost}%' AND note.sequence_number = {HighestOf(name)}
@@ -71,28 +65,16 @@ internal static class NodeRows
 
     /// <summary>Says in the newest events of a writer that its process has stopped all nodes, so that nobody waits.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public static void MarkEnded(NpgsqlConnection connection, string[] persistenceIds, string writer)
-    {
-        using var command = Command(
-            connection,
-            $"""
-            UPDATE {Table} newest SET writer_uuid = '{Ended}' || $2 FROM unnest($1) AS id
-            WHERE newest.persistence_id = id AND newest.sequence_number = {HighestOf("id")} AND newest.writer_uuid = $2
-            """,
-            [persistenceIds, writer]);
-        command.ExecuteNonQuery();
-    }
+    public static void MarkEnded(NpgsqlConnection connection, string[] persistenceIds, string writer) => connection.Execute(
+        $"""
+        UPDATE {Table} newest SET writer_uuid = '{Ended}' || $2 FROM unnest($1) AS id
+        WHERE newest.persistence_id = id AND newest.sequence_number = {HighestOf("id")} AND newest.writer_uuid = $2
+        """,
+        [persistenceIds, writer]);
 
     /// <summary>Returns whether the writer of an event has done that.</summary>
     public static bool HasEnded(string writer) => writer.StartsWith(Ended, StringComparison.Ordinal);
 
     private static string HighestOf(string name) =>
         $"(SELECT COALESCE(MAX(own.sequence_number), 0) FROM {Table} own WHERE own.persistence_id = {name})";
-
-    private static NpgsqlCommand Command(NpgsqlConnection connection, string sql, object[] values)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
-        return command;
-    }
 }

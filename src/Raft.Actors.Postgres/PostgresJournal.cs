@@ -40,7 +40,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
         _monitor = JournalSetup.JournalOf(Context.System) as PostgresMonitor
             ?? throw new InvalidOperationException("This plugin needs the database that WithPostgresJournal opens.");
         _writes = new GatheredWrites(Self, (ExtendedActorSystem)Context.System, journalConfig);
-        _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(Interval, Interval, Self, Look.Instance, Self);
+        _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(Interval, Interval, Self, new Look(), Self);
     }
 
     /// <summary>
@@ -64,10 +64,9 @@ internal sealed class PostgresJournal : SqlWriteJournal
                 pause = _monitor.Takeover.PauseFor(persistenceId, newest);
             });
         }
-#pragma warning disable CA1031 // The persistent actor must learn of any failure.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The persistent actor must learn of any failure.
             return Task.FromException<long>(e);
         }
 
@@ -154,10 +153,9 @@ internal sealed class PostgresJournal : SqlWriteJournal
         {
             Use(session => session.Check());
         }
-#pragma warning disable CA1031 // The session is lost, for whatever reason, and the persistent actors are told.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // The session is lost, for whatever reason, and the persistent actors are told.
         }
     }
 
@@ -207,8 +205,5 @@ internal sealed class PostgresJournal : SqlWriteJournal
     }
 
     /// <summary>It is time to check the session.</summary>
-    private sealed class Look
-    {
-        public static readonly Look Instance = new();
-    }
+    private sealed record Look;
 }

@@ -35,9 +35,9 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
         if (_locked.Contains(persistenceId)) return true;
         try
         {
-            Execute($"SET lock_timeout = {(int)timeout.TotalMilliseconds}");
-            Execute($"SELECT pg_advisory_lock({Key})", Text(persistenceId));
-            Execute("SET lock_timeout = 0");
+            connection.Execute($"SET lock_timeout = {(int)timeout.TotalMilliseconds}", []);
+            connection.Execute($"SELECT pg_advisory_lock({Key})", [persistenceId]);
+            connection.Execute("SET lock_timeout = 0", []);
             return _locked.Add(persistenceId);
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
@@ -50,7 +50,7 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     /// Returns the session that holds the lock of a journal; null if there is none or this user may not see it.
     /// </summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public LockHolder? HolderOf(string persistenceId) => Command(
+    public LockHolder? HolderOf(string persistenceId) => connection.Command(
             $"""
             SELECT a.pid, COALESCE(host(a.client_addr), 'the machine of the database'), a.state_change
             FROM pg_locks l JOIN pg_stat_activity a USING (pid)
@@ -58,21 +58,20 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
               AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
               AND (l.classid::bigint << 32) | l.objid::bigint = {Key} AND a.state_change IS NOT NULL
             """,
-            Text(persistenceId))
+            [persistenceId])
         .ReadAll(row => new LockHolder(row.GetInt32(0), row.GetString(1), row.GetDateTime(2))).FirstOrDefault();
 
     /// <summary>Ends another session, unless it has run a command since it was seen. It can't write after that.</summary>
     /// <exception cref="NpgsqlException">The connection is lost, or this user may not end the session.</exception>
-    public void EndIfIdle(LockHolder holder) => Execute(
+    public void EndIfIdle(LockHolder holder) => connection.Execute(
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND state LIKE 'idle%' AND state_change = $2",
-        new NpgsqlParameter<int> { TypedValue = holder.Pid },
-        new NpgsqlParameter<DateTime> { TypedValue = holder.LastSeen });
+        [holder.Pid, holder.LastSeen]);
 
     /// <summary>Returns the number and the writer of the newest event of a persistent actor; 0 if it has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public (long SequenceNr, string? Writer) Newest(string persistenceId) => Command(
+    public (long SequenceNr, string? Writer) Newest(string persistenceId) => connection.Command(
             $"SELECT sequence_number, writer_uuid FROM {Table} WHERE persistence_id = $1 ORDER BY sequence_number DESC LIMIT 1",
-            Text(persistenceId))
+            [persistenceId])
         .ReadAll(row => (row.GetInt64(0), row.IsDBNull(1) ? null : row.GetString(1))).FirstOrDefault();
 
     /// <summary>Inserts rows in one transaction and one round trip. They are durable when the method returns.</summary>
@@ -131,38 +130,27 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
 
     /// <summary>Returns the names of the journals that begin with a text.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public IReadOnlyList<string> NamesWith(string prefix)
-    {
-        var command = Command(
-            $"SELECT DISTINCT persistence_id FROM {Table} WHERE starts_with(persistence_id, $1) ORDER BY 1", Text(prefix));
-        command.CommandTimeout = WholeTableSeconds;
-        return command.ReadAll(row => row.GetString(0));
-    }
+    public IReadOnlyList<string> NamesWith(string prefix) => connection.Command(
+            $"SELECT DISTINCT persistence_id FROM {Table} WHERE starts_with(persistence_id, $1) ORDER BY 1",
+            [prefix],
+            WholeTableSeconds)
+        .ReadAll(row => row.GetString(0));
 
     /// <summary>Puts a text before the names of journals whose locks this session holds, in one transaction.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public void Rename(string[] persistenceIds, string prefix)
-    {
-        using var command = Command(
-            $"UPDATE {Table} SET persistence_id = $1 || persistence_id WHERE persistence_id = ANY($2)",
-            Text(prefix),
-            new NpgsqlParameter<string[]> { TypedValue = persistenceIds });
-        command.CommandTimeout = WholeTableSeconds;
-        command.ExecuteNonQuery();
-    }
+    public void Rename(string[] persistenceIds, string prefix) => connection.Execute(
+        $"UPDATE {Table} SET persistence_id = $1 || persistence_id WHERE persistence_id = ANY($2)",
+        [prefix, persistenceIds],
+        WholeTableSeconds);
 
     /// <summary>Verifies that the session still exists, and with it its locks.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public void Check() => Execute("SELECT 1");
+    public void Check() => connection.Execute("SELECT 1", []);
 
     /// <summary>Lets time pass while the session holds its locks.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public void Wait(TimeSpan time)
-    {
-        using var command = Command("SELECT pg_sleep($1)", new NpgsqlParameter<double> { TypedValue = time.TotalSeconds });
-        command.CommandTimeout += (int)time.TotalSeconds;
-        command.ExecuteNonQuery();
-    }
+    public void Wait(TimeSpan time) =>
+        connection.Execute("SELECT pg_sleep($1)", [time.TotalSeconds], connection.CommandTimeout + (int)time.TotalSeconds);
 
     /// <summary>Ends the session. The server releases its locks and rolls back what is not committed.</summary>
     public void Dispose() => connection.Dispose();
@@ -170,19 +158,6 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     private static NpgsqlParameter<string> Text(string value) => new() { TypedValue = value };
 
     private static NpgsqlParameter<long> Number(long value) => new() { TypedValue = value };
-
-    private void Execute(string sql, params NpgsqlParameter[] parameters)
-    {
-        using var command = Command(sql, parameters);
-        command.ExecuteNonQuery();
-    }
-
-    private NpgsqlCommand Command(string sql, params NpgsqlParameter[] parameters)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        command.Parameters.AddRange(parameters);
-        return command;
-    }
 }
 
 /// <summary>The session that holds the lock of a journal.</summary>

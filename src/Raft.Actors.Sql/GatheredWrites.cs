@@ -33,10 +33,9 @@ internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem syst
                 write.Rows.AddRange(_rows.Rows(atomic, now));
                 write.Rejections.Add(null);
             }
-#pragma warning disable CA1031 // A serializer is any code; whatever it throws rejects these events alone.
             catch (Exception e)
-#pragma warning restore CA1031
             {
+                // A serializer is any code; whatever it throws rejects these events alone.
                 write.Rejections.Add(e);
             }
         }
@@ -68,10 +67,9 @@ internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem syst
         {
             return;
         }
-#pragma warning disable CA1031 // Whatever went wrong, the persistent actors must learn it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Whatever went wrong, the persistent actors must learn it.
             _pending.Clear();
             foreach (var write in writes) write.Request.Fail(e, journal);
             return;

@@ -24,8 +24,9 @@ internal sealed class JournalMarks : IDisposable
     {
         _stateFile = Path.Combine(folder, StateFile);
         _groupsFile = Path.Combine(folder, GroupsFile);
-        _reached = new ReachedMark(folder);
         Recoveries = new RecoveryMarks(folder);
+        ReadState();
+        _reached = new ReachedMark(folder);
     }
 
     /// <summary>The recoveries that a loss would concern.</summary>
@@ -52,20 +53,7 @@ internal sealed class JournalMarks : IDisposable
     /// <summary>Reads the marks of a folder.</summary>
     /// <exception cref="IOException">The files can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The files can't be read.</exception>
-    public static JournalMarks Read(string folder)
-    {
-        var marks = new JournalMarks(folder);
-        try
-        {
-            marks.ReadState();
-            return marks;
-        }
-        catch
-        {
-            marks.Dispose();
-            throw;
-        }
-    }
+    public static JournalMarks Read(string folder) => new(folder);
 
     /// <summary>Records that the node runs. The record is durable when the method returns.</summary>
     /// <param name="loss">What the journal lost; null for nothing.</param>

@@ -23,10 +23,9 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
             SendEvents(request);
             return new RecoverySuccess(request.ToSequenceNr);
         }
-#pragma warning disable CA1031 // The persistent actor must learn of any failure.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The persistent actor must learn of any failure.
             return new ReplayMessagesFailure(e);
         }
     }
@@ -36,9 +35,8 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
     public long HighestSequenceNr(string persistenceId)
     {
         using var connection = file.OpenForReading();
-        using var command = connection.CreateCommand();
-        command.CommandText = "SELECT MAX(sequence_number) FROM journal WHERE persistence_id = $id";
-        command.Parameters.AddWithValue("$id", persistenceId);
+        using var command = JournalFile.Command(
+            connection, "SELECT MAX(sequence_number) FROM journal WHERE persistence_id = $1", persistenceId);
         return command.ExecuteScalar() is long highest ? highest : 0;
     }
 
@@ -55,16 +53,12 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
         string persistenceId, long from, long to, long max, Action<IPersistentRepresentation> then, long maxBytes = long.MaxValue)
     {
         using var connection = file.OpenForReading();
-        using var command = connection.CreateCommand();
-        command.CommandText = """
+        const string Events = """
             SELECT sequence_number, message, identifier, manifest, writer_uuid FROM journal
-            WHERE persistence_id = $id AND sequence_number BETWEEN $from AND $to AND deleted = 0
-            ORDER BY sequence_number LIMIT $max
+            WHERE persistence_id = $1 AND sequence_number BETWEEN $2 AND $3 AND deleted = 0
+            ORDER BY sequence_number LIMIT $4
             """;
-        command.Parameters.AddWithValue("$id", persistenceId);
-        command.Parameters.AddWithValue("$from", from);
-        command.Parameters.AddWithValue("$to", to);
-        command.Parameters.AddWithValue("$max", max);
+        using var command = JournalFile.Command(connection, Events, persistenceId, from, to, max);
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {

@@ -192,6 +192,15 @@ internal sealed class JournalFile(string path)
     /// <summary>On macOS an ordinary sync leaves the data in the cache of the drive. Other systems ignore the pragma.</summary>
     public static void UseFullSync(SqliteConnection connection) => Pragma(connection, "fullfsync = ON");
 
+    /// <summary>Creates a command with the values of its parameters <c>$1</c>, <c>$2</c> and so on.</summary>
+    public static SqliteCommand Command(SqliteConnection connection, string sql, params object[] values)
+    {
+        var command = connection.CreateCommand();
+        command.CommandText = sql;
+        foreach (var (i, value) in values.Index()) command.Parameters.AddWithValue($"${i + 1}", value);
+        return command;
+    }
+
     private static SqliteConnection Connect(string connectionString, Action<SqliteConnection>? prepare = null) =>
         new SqliteConnection(connectionString).Opened(connection =>
         {

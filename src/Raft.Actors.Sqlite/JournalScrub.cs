@@ -53,13 +53,11 @@ internal sealed class JournalScrub
 
     private string? Read(SqliteConnection connection)
     {
-        using var command = connection.CreateCommand();
-        command.CommandText = """
+        const string Events = """
             SELECT ordering, persistence_id, sequence_number, message, manifest FROM journal
-            WHERE ordering > $read AND identifier = $raft ORDER BY ordering
+            WHERE ordering > $1 AND identifier = $2 ORDER BY ordering
             """;
-        command.Parameters.AddWithValue("$read", _readTo);
-        command.Parameters.AddWithValue("$raft", RaftSerializer.Id);
+        using var command = JournalFile.Command(connection, Events, _readTo, RaftSerializer.Id);
         using var rows = command.ExecuteReader();
         string? found = null;
         for (var bytes = 0; bytes < BytesPerStep;)

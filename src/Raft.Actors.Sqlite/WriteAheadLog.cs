@@ -11,7 +11,7 @@ namespace Raft.Actors.Sqlite;
 /// before the next transaction begins. So a bad frame is damage if a later transaction than its own was committed.
 /// </para>
 /// </summary>
-internal sealed class WriteAheadLog : IDisposable
+internal sealed class WriteAheadLog
 {
     private const int HeaderBytes = 32;
     private const int FrameHeaderBytes = 24;
@@ -52,18 +52,9 @@ internal sealed class WriteAheadLog : IDisposable
     public static string? FindDamage(string path)
     {
         if (!File.Exists(path)) return null;
-        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 1 << 16);
-        if (file.Length >= HeaderBytes)
-        {
-            using var log = new WriteAheadLog(file);
-            return log.FindDamage();
-        }
-
-        file.Dispose();
-        return null;
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 1 << 16);
+        return file.Length >= HeaderBytes ? new WriteAheadLog(file).FindDamage() : null;
     }
-
-    public void Dispose() => _file.Dispose();
 
     private string? FindDamage()
     {

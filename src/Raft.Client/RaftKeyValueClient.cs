@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
@@ -52,7 +51,7 @@ public sealed class RaftKeyValueClient : IDisposable
     /// <summary>Returns the value of a key; null if the key does not exist.</summary>
     public async Task<StoredValue?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
-        var answer = await SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
+        var answer = await SendAsync(new(HttpMethod.Get, PathOf(key)), cancellationToken).ConfigureAwait(false);
         var (version, created, lease) = answer.Key;
         return answer.Status == HttpStatusCode.OK
             ? new StoredValue(answer.Body, answer.Revision)
@@ -77,8 +76,8 @@ public sealed class RaftKeyValueClient : IDisposable
         string key, ReadOnlyMemory<byte> value, long? ifRevision = null, Guid? idempotencyKey = null,
         CancellationToken cancellationToken = default)
     {
-        var write = WriteHeaders(ifRevision, idempotencyKey) + (request => request.Content = new ReadOnlyMemoryContent(value));
-        var answer = await SendAsync(HttpMethod.Put, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        var write = Write(HttpMethod.Put, key, ifRevision, idempotencyKey) with { Body = value };
+        var answer = await SendAsync(write, cancellationToken).ConfigureAwait(false);
         return answer.Status == HttpStatusCode.OK ? answer.Revision : null;
     }
 
@@ -168,8 +167,8 @@ public sealed class RaftKeyValueClient : IDisposable
         string key, long? ifRevision = null, Guid? idempotencyKey = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfZero(ifRevision ?? 1, nameof(ifRevision));
-        var write = WriteHeaders(ifRevision, idempotencyKey);
-        var answer = await SendAsync(HttpMethod.Delete, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        var write = Write(HttpMethod.Delete, key, ifRevision, idempotencyKey);
+        var answer = await SendAsync(write, cancellationToken).ConfigureAwait(false);
         return answer.Status == HttpStatusCode.OK;
     }
 
@@ -180,7 +179,7 @@ public sealed class RaftKeyValueClient : IDisposable
         for (var cursor = ""; cursor is not null;)
         {
             var path = $"kv?prefix={Uri.EscapeDataString(prefix)}&cursor={cursor}";
-            var answer = await SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
+            var answer = await SendAsync(new(HttpMethod.Get, path), cancellationToken).ConfigureAwait(false);
             var page = JsonSerializer.Deserialize(answer.Body, ApiJson.Default.KeyPage)!;
             foreach (var listed in page.Keys) yield return listed.Key;
             cursor = page.Cursor;
@@ -192,7 +191,7 @@ public sealed class RaftKeyValueClient : IDisposable
     /// after it.
     /// </summary>
     public async Task<long> GetIndexAsync(CancellationToken cancellationToken = default) =>
-        (await SendAsync(HttpMethod.Get, "kv?limit=1", null, cancellationToken).ConfigureAwait(false)).Index;
+        (await SendAsync(new(HttpMethod.Get, "kv?limit=1"), cancellationToken).ConfigureAwait(false)).Index;
 
     /// <summary>
     /// Returns each change of the keys with a prefix once, in log order, until it is cancelled. If a node fails, the watch
@@ -233,20 +232,13 @@ public sealed class RaftKeyValueClient : IDisposable
         return result.Succeeded ? result.Index : null;
     }
 
-    private Task<Answer> SendAsync(
-        HttpMethod method, string path, Action<HttpRequestMessage>? complete, CancellationToken cancellationToken) =>
-        _nodes.SendAsync(new StoreAttempts(_settings, _time, method, path, complete), cancellationToken);
+    private Task<Answer> SendAsync(StoreCall call, CancellationToken cancellationToken) =>
+        _nodes.SendAsync(new StoreAttempts(_settings, _time, call), cancellationToken);
 
-    private static Action<HttpRequestMessage> WriteHeaders(long? ifRevision, Guid? idempotencyKey)
+    private static StoreCall Write(HttpMethod method, string key, long? ifRevision, Guid? idempotencyKey)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
-        var id = (idempotencyKey ?? Guid.NewGuid()).ToString();
-        return request =>
-        {
-            request.Headers.Add("Idempotency-Key", id);
-            if (ifRevision == 0) request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
-            if (ifRevision > 0) request.Headers.IfMatch.Add(new EntityTagHeaderValue($"\"{ifRevision}\""));
-        };
+        return new(method, PathOf(key)) { IfRevision = ifRevision, IdempotencyKey = idempotencyKey ?? Guid.NewGuid() };
     }
 
     private static string PathOf(string key) => $"kv/{StoreCalls.Segment(key, nameof(key))}";

@@ -2,7 +2,7 @@ using System.Net.Http.Headers;
 
 namespace Raft.Client;
 
-/// <summary>A request of a lease, a transaction or a lock.</summary>
+/// <summary>A request to the store.</summary>
 /// <param name="Method">The method.</param>
 /// <param name="Path">The path below the API.</param>
 internal sealed record StoreCall(HttpMethod Method, string Path)
@@ -22,6 +22,9 @@ internal sealed record StoreCall(HttpMethod Method, string Path)
     /// <summary>Makes all attempts one write; null if repeating the request does no harm.</summary>
     public Guid? IdempotencyKey { get; init; }
 
+    /// <summary>The revision that the key must have; 0 if it must not exist; null for no condition.</summary>
+    public long? IfRevision { get; init; }
+
     /// <summary>Whether it changes no key, whatever its method is.</summary>
     public bool IsRead { get; init; } = Method == HttpMethod.Get;
 
@@ -38,6 +41,8 @@ internal sealed record StoreCall(HttpMethod Method, string Path)
     public void Complete(HttpRequestMessage request)
     {
         if (IdempotencyKey is { } key) request.Headers.Add("Idempotency-Key", key.ToString());
+        if (IfRevision == 0) request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+        if (IfRevision > 0) request.Headers.IfMatch.Add(new EntityTagHeaderValue($"\"{IfRevision}\""));
         if (Body is not { } body) return;
         request.Content = new ReadOnlyMemoryContent(body);
         if (Method == HttpMethod.Post) request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");

@@ -33,7 +33,7 @@ internal sealed class StoreWatch(ConnectionSettings settings, Failover nodes, Ti
     {
         var position = lastId ?? after?.ToString(CultureInfo.InvariantCulture) ?? "";
         var path = $"changes?prefix={Uri.EscapeDataString(prefix)}&after={Uri.EscapeDataString(position)}";
-        var attempt = new StoreAttempts(settings, time, HttpMethod.Get, path, complete: null) { IsOfEvents = true };
+        var attempt = new StoreAttempts(settings, time, new StoreCall(HttpMethod.Get, path)) { IsOfEvents = true };
         var answer = await nodes.SendOnceAsync(node, attempt, cancellationToken).ConfigureAwait(false);
         return answer.Events ?? throw Failed(node, answer with { Problem = answer.Problem ?? Answer.NoNode });
     }

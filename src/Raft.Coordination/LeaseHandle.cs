@@ -105,9 +105,7 @@ public sealed class LeaseHandle : IAsyncDisposable
             await request().ConfigureAwait(false);
             return true;
         }
-#pragma warning disable CA1031
         catch (Exception)
-#pragma warning restore CA1031
         {
             return false;
         }

@@ -72,10 +72,9 @@ public sealed class LockHandle : IAsyncDisposable
                 if (holder?.FencingToken == FencingToken) revision = holder.Revision;
                 else _lease.Lose();
             }
-#pragma warning disable CA1031 // Nobody awaits this task. If the store stays out of reach, the lease runs out.
             catch (Exception)
-#pragma warning restore CA1031
             {
+                // Nobody awaits this task. If the store stays out of reach, the lease runs out.
                 await _requests.PauseAsync(StoreRequests.RetryPause, Lost).ConfigureAwait(false);
             }
         }

@@ -71,10 +71,9 @@ internal sealed class StoreRequests(ICoordinationStore store, TimeProvider time)
                 await store.RevokeLeaseAsync(lease, CancellationToken.None).ConfigureAwait(false);
                 break;
             }
-#pragma warning disable CA1031 // Nobody awaits this task. If the store refuses for good, the lease expires.
             catch (Exception e)
-#pragma warning restore CA1031
             {
+                // Nobody awaits this task. If the store refuses for good, the lease expires.
                 if (!store.IsTransient(e)) break;
                 await PauseAsync(RetryPause, CancellationToken.None).ConfigureAwait(false);
             }

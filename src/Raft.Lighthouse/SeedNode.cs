@@ -7,18 +7,10 @@ using Raft.Programs.Hosting;
 namespace Raft.Lighthouse;
 
 /// <summary>A lighthouse: an ActorSystem through which other processes join, and which does nothing else.</summary>
-internal sealed class SeedNode : IRunningSystem
+internal sealed class SeedNode(ActorSystem system, Task<Ending> ended) : IRunningSystem
 {
-    private readonly ActorSystem _system;
-
-    private SeedNode(ActorSystem system, Task<Ending> ended)
-    {
-        _system = system;
-        Ended = ended;
-    }
-
     /// <inheritdoc/>
-    public Task<Ending> Ended { get; }
+    public Task<Ending> Ended => ended;
 
     /// <summary>Starts the lighthouse.</summary>
     /// <param name="options">The configuration.</param>
@@ -36,5 +28,5 @@ internal sealed class SeedNode : IRunningSystem
     }
 
     /// <summary>Leaves the Akka cluster and stops.</summary>
-    public async ValueTask DisposeAsync() => await ActorSystems.StopAsync(_system).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await ActorSystems.StopAsync(system).ConfigureAwait(false);
 }

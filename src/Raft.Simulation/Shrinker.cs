@@ -7,27 +7,17 @@ namespace Raft.Simulation;
 /// Hildebrandt, 2002), fewer operations, fewer nodes. Everything that is omitted changes all later random decisions, so each
 /// smaller plan is tried with several seeds for its schedule.
 /// </summary>
-internal sealed class Shrinker
+internal sealed class Shrinker(RunPlan original, RunResult originalRun, CancellationToken cancellation)
 {
     private const int TriesOfEachPlan = 12;
     private const int MaxRuns = 600;
 
-    private readonly string _check;
-    private RunPlan _plan;
-    private RunResult _result;
+    private readonly string _check = originalRun.Violation!.Check;
+    private RunPlan _plan = original;
+    private RunResult _result = originalRun;
     private int _runs;
 
-    private readonly CancellationToken _cancellation;
-
-    private Shrinker(RunPlan plan, RunResult result, CancellationToken cancellationToken)
-    {
-        _cancellation = cancellationToken;
-        (_plan, _result) = (plan, result);
-        _check = result.Violation!.Check;
-    }
-
-    private bool MayRun => _runs < MaxRuns && !_cancellation.IsCancellationRequested;
-
+    private bool MayRun => _runs < MaxRuns && !cancellation.IsCancellationRequested;
     /// <returns>The smallest plan found, and its run.</returns>
     public static (RunPlan Plan, RunResult Result) Shrink(
         RunPlan plan, RunResult failure, CancellationToken cancellationToken)

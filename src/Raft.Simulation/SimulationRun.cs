@@ -15,22 +15,13 @@ namespace Raft.Simulation;
 /// A run, planned by its seed: a phase with faults and load, then a phase without faults in which the cluster must recover and
 /// serve.
 /// </summary>
-internal sealed class SimulationRun
+internal sealed class SimulationRun(RunPlan plan, TraceRecorder? recorder = null)
 {
     /// <summary>The share of clusters with fixed members that are bootstrapped in the run.</summary>
     private const double BlankStart = 0.125;
 
     /// <summary>The longest time until a node without a cluster learns another's address.</summary>
     private static readonly TimeSpan LatestDiscovery = TimeSpan.FromSeconds(8);
-
-    private readonly RunPlan _plan;
-    private readonly TraceRecorder? _recorder;
-
-    public SimulationRun(RunPlan plan, TraceRecorder? recorder = null)
-    {
-        _plan = plan;
-        _recorder = recorder;
-    }
 
     public RunResult Run() => Run(out _);
 
@@ -43,10 +34,10 @@ internal sealed class SimulationRun
 
     private SimulatedWorld NewWorld(out string shared)
     {
-        var options = _plan.Options;
-        var draws = new SeededRandom(_plan.ScheduleSeed, "world");
+        var options = plan.Options;
+        var draws = new SeededRandom(plan.ScheduleSeed, "world");
         var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings) : "";
-        if (options.DrawLimits && _plan.Focus is { } focus && _plan.Faults.Count > 0)
+        if (options.DrawLimits && plan.Focus is { } focus && plan.Faults.Count > 0)
             limits += $"\n{SimulatedSettings.DrawForTargets(draws, limits, options.Settings, focus.NeedsSnapshots)}";
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);
         var fastest = TimeSpan.FromMicroseconds(100 + draws.Next(2000));
@@ -58,33 +49,33 @@ internal sealed class SimulationRun
         if (options.Workload == LeaseWorkload.Create || options.Workload == LeaseWorkload.WithSingletons)
             limits += $"\n{LeaseWorkload.Settings}";
         if (options.HasStateStores)
-            limits += $"\n{SimulatedSettings.DrawForStores(new SeededRandom(_plan.ScheduleSeed, "stores"))}";
+            limits += $"\n{SimulatedSettings.DrawForStores(new SeededRandom(plan.ScheduleSeed, "stores"))}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         (shared, var count) = (hocon, options.PlacesGroups ? PlacedGroups.Count : options.Groups);
         var groups = count == 1 ? [hocon] : Enumerable.Range(1, count).Select(g => $"{hocon}\nraft.group = g{g}");
-        return new SimulatedWorld(_plan.ScheduleSeed, new WorldOptions(
+        return new SimulatedWorld(plan.ScheduleSeed, new WorldOptions(
             [.. groups.Select(group => SimulatedSettings.Of(options.Nodes, group, RunPlan.NonMembersOf(options)))],
             options.Clients,
             options.Workload,
             options.ThinkTime,
-            _plan.MaxOperations,
+            plan.MaxOperations,
             new Latency(fastest, fastest * 4),
-            _recorder,
+            recorder,
             StartsBlank: startsBlank,
             LatestDiscovery: LatestDiscovery,
-            IsWithoutFaults: _plan.Faults.Count == 0,
-            MembersChange: options.PlacesGroups || _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
+            IsWithoutFaults: plan.Faults.Count == 0,
+            MembersChange: options.PlacesGroups || plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
             PlacesGroups: options.PlacesGroups,
             SignsLog: options.HasAdversary,
             HasStores: options.HasStateStores,
-            HasClone: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
+            HasClone: plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
 
     private CatalogGroups? NewCatalog(SimulatedWorld world, string hocon)
     {
-        var options = _plan.Options;
-        var faultsEnd = _plan.Faults.Count > 0 ? options.Duration : TimeSpan.Zero;
-        var losesDisks = _plan.Faults.Count > 0 && options.Faults.BlankDisk > 0;
+        var options = plan.Options;
+        var faultsEnd = plan.Faults.Count > 0 ? options.Duration : TimeSpan.Zero;
+        var losesDisks = plan.Faults.Count > 0 && options.Faults.BlankDisk > 0;
         return options.PlacesGroups ? new PlacedGroups(world, hocon, faultsEnd) { LosesDisks = losesDisks }
             : options.CreatesGroups ? new CreatedGroups(world, hocon, faultsEnd) { LosesDisks = losesDisks }
             : null;
@@ -94,11 +85,11 @@ internal sealed class SimulationRun
     {
         using var world = NewWorld(out var hocon);
         SimulatedGroup? Failed() => world.AllGroups.FirstOrDefault(group => group.Observer.Violation is not null);
-        var adversary = _plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
+        var adversary = plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
         var created = NewCatalog(world, hocon);
-        var connections = _plan.Options.HasConnections ? new Connections(world) : null;
+        var connections = plan.Options.HasConnections ? new Connections(world) : null;
         var combined =
-            _plan.Options is { HasStateStores: true, HasAdversary: false, Groups: 1, Faults.BlankDisk: > 0 } && created is null
+            plan.Options is { HasStateStores: true, HasAdversary: false, Groups: 1, Faults.BlankDisk: > 0 } && created is null
             ? new CombinedFaults(world.AllGroups[0])
             : null;
         Violation? violation = null;
@@ -121,10 +112,9 @@ internal sealed class SimulationRun
         {
             violation = e.Violation;
         }
-#pragma warning disable CA1031 // Whatever a run throws is what this seed found: other seeds go on.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Whatever a run throws is what this seed found: other seeds go on.
             violation = Failed()?.Observer.Violation ?? new Violation(
                 "no uncaught exception",
                 "design: no exception leaves the simulation",
@@ -134,7 +124,7 @@ internal sealed class SimulationRun
 
         if (violation is not null && world.AllGroups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
-        toTrace = (title, command) => _recorder!.ToTrace(title, command, world.AllGroups[_recorder.Group], violation);
+        toTrace = (title, command) => recorder!.ToTrace(title, command, world.AllGroups[recorder.Group], violation);
         return Result(world, violation, Failed(), adversary,
             [.. created?.Rules ?? [], .. connections?.Rules ?? [], .. combined is null ? [] : new[] { combined.Rule }]);
     }
@@ -143,14 +133,14 @@ internal sealed class SimulationRun
     /// In half of the runs in which members change, nodes also join by themselves, and the leader replaces those that are gone.
     /// </summary>
     private string JoinSettings(SimulationOptions options) =>
-        options.DrawLimits && options.Faults.MemberChange > 0 && new SeededRandom(_plan.ScheduleSeed, "joining").Chance(0.5)
+        options.DrawLimits && options.Faults.MemberChange > 0 && new SeededRandom(plan.ScheduleSeed, "joining").Chance(0.5)
             ? "\nraft.join = on\nraft.max-voters = 4\nraft.dead-node-timeout = 8s"
             : "";
 
     /// <summary>Some runs of the key-value store have room for two keys. Another workload might never delete anything.</summary>
     private string QuotaSetting(SimulationOptions options) =>
         options.DrawLimits && options.Workload == SimulationOptions.KeyValue
-        && new SeededRandom(_plan.ScheduleSeed, "quota").Chance(_plan.Focus is null ? 0.06 : 0.12)
+        && new SeededRandom(plan.ScheduleSeed, "quota").Chance(plan.Focus is null ? 0.06 : 0.12)
             ? "\nraft.max-state-bytes = 300"
             : "";
 
@@ -164,9 +154,9 @@ internal sealed class SimulationRun
         foreach (var client in world.AllGroups.SelectMany(group => group.Clients)) client.Start();
         foreach (var caller in world.Callers) caller.Work();
         foreach (var group in world.AllGroups) group.Effects?.Start();
-        new FaultInjector(world).Arm(_plan.Faults, _plan.Options.Duration);
+        new FaultInjector(world).Arm(plan.Faults, plan.Options.Duration);
         foreach (var group in world.AllGroups) new LeaderWork(group).Begin();
-        world.RunUntil(_plan.Options.Duration);
+        world.RunUntil(plan.Options.Duration);
     }
 
     private RunResult Result(
@@ -181,7 +171,7 @@ internal sealed class SimulationRun
         checks = [.. checks, .. hosted.Distinct().AggregateBy(rule => rule.Name, 0L, (sum, rule) => sum + rule.Examined)];
         checks = [.. checks, .. world.Crashes?.Counts ?? []];
         return new RunResult(
-            _plan.Seed,
+            plan.Seed,
             violation,
             world.Loop.Hash,
             world.Loop.Steps,

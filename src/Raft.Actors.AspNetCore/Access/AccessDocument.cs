@@ -30,28 +30,18 @@ internal static class AccessDocument
 
     public static RouteDocument Create => new("createToken", Tag, "Create a token")
     {
-        JsonBody = new OpenApiSchema
-        {
-            Type = JsonSchemaType.Object,
-            AdditionalPropertiesAllowed = false,
-            Required = new HashSet<string> { "name", "role" },
-            Properties = new Dictionary<string, IOpenApiSchema>
+        JsonBody = ApiDocument.Fields(
+            ["name", "role"],
+            ("name", ApiDocument.Text($"It consists of {NameRule}")),
+            ("role", new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] }),
+            ("expiresIn", ApiDocument.Text(
+                $"How long the token is valid; without it, until it is revoked. It is {TokenLifetime.Rule}")),
+            ("prefixes", new OpenApiSchema
             {
-                ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It consists of {NameRule}" },
-                ["role"] = new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] },
-                ["expiresIn"] = new OpenApiSchema
-                {
-                    Type = JsonSchemaType.String,
-                    Description = $"How long the token is valid; without it, until it is revoked. It is {TokenLifetime.Rule}",
-                },
-                ["prefixes"] = new OpenApiSchema
-                {
-                    Type = JsonSchemaType.Array,
-                    Items = new OpenApiSchema { Type = JsonSchemaType.String },
-                    Description = $"Limits a `read` or `write` token to the keys that start with one of {TokenPrefixes.Rule}",
-                },
-            },
-        },
+                Type = JsonSchemaType.Array,
+                Items = ApiDocument.Text(),
+                Description = $"Limits a `read` or `write` token to the keys that start with one of {TokenPrefixes.Rule}",
+            })),
         BodyExample = new JsonObject { ["name"] = "shop", ["role"] = "write", ["expiresIn"] = "30d" },
         Answer = "The token. No other response contains its secret.",
         Example = new NewTokenAnswer("shop", "write", "raft_…", Time.AddDays(30)),

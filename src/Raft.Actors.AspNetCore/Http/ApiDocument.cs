@@ -60,15 +60,14 @@ internal static class ApiDocument
         Query(name, description, new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = JsonValue.Create(false) });
 
     /// <summary>Describes a path parameter.</summary>
-    public static OpenApiParameter Path(string name, string description, string example) => new()
-    {
-        Name = name,
-        In = ParameterLocation.Path,
-        Required = true,
-        Description = description,
-        Schema = Text(),
-        Example = example,
-    };
+    public static OpenApiParameter Path(string name, string description, string example) =>
+        Required(name, description, Text(), example, ParameterLocation.Path);
+
+    /// <summary>Describes a parameter that a request must have.</summary>
+    public static OpenApiParameter Required(
+        string name, string description, OpenApiSchema schema, JsonNode example,
+        ParameterLocation place = ParameterLocation.Query) =>
+        new() { Name = name, In = place, Required = true, Description = description, Schema = schema, Example = example };
 
     /// <summary>Describes a request header.</summary>
     public static OpenApiParameter Header(string name, string description, JsonNode? example = null) =>
@@ -82,7 +81,17 @@ internal static class ApiDocument
         "The content type is not `application/json`; only a program's POST without a body needs none. Nothing was changed.";
 
     /// <summary>The schema of any text.</summary>
-    public static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };
+    public static OpenApiSchema Text(string? description = null) =>
+        new() { Type = JsonSchemaType.String, Description = description };
+
+    /// <summary>The schema of an object that has no other fields than these.</summary>
+    public static OpenApiSchema Fields(string[] required, params (string Name, OpenApiSchema Schema)[] fields) => new()
+    {
+        Type = JsonSchemaType.Object,
+        AdditionalPropertiesAllowed = false,
+        Required = required is [] ? null : required.ToHashSet(),
+        Properties = fields.ToDictionary(one => one.Name, IOpenApiSchema (one) => one.Schema),
+    };
 
     /// <summary>The schema of a whole number.</summary>
     public static OpenApiSchema Integer(string? description = null, long? standard = null) =>

@@ -66,8 +66,8 @@ internal static class FailedMessageDocument
         Parameters =
         [
             ApiDocument.Path("id", "The message, as `listMessages` names it.", Id),
-            Required("kind", "The receiver's kind.", ApiDocument.Text(), "Account"),
-            Required("name", "The receiver's name.", ApiDocument.Text(), "ann"),
+            ApiDocument.Required("kind", "The receiver's kind.", ApiDocument.Text(), "Account"),
+            ApiDocument.Required("name", "The receiver's name.", ApiDocument.Text(), "ann"),
         ],
         JsonBody = ApiDocument.EmptyObject(),
         Answer = "The group has committed the request.",
@@ -107,17 +107,7 @@ internal static class FailedMessageDocument
         var schema = ApiDocument.Text();
         schema.Enum = [.. FailedMessageAnswer.Statuses.Keys.Select(name => JsonValue.Create(name))];
         return isRequired
-            ? Required("status", Description, schema, "parked")
+            ? ApiDocument.Required("status", Description, schema, "parked")
             : ApiDocument.Query("status", Description, schema, "parked");
     }
-
-    private static OpenApiParameter Required(string name, string description, OpenApiSchema schema, string example) => new()
-    {
-        Name = name,
-        In = ParameterLocation.Query,
-        Required = true,
-        Description = description,
-        Schema = schema,
-        Example = example,
-    };
 }

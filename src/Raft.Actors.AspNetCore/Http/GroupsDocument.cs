@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 
@@ -22,17 +21,10 @@ internal static class GroupsDocument
     {
         Description = "Creates a group on all nodes, and responds when it has a leader. If a group with this name and kind "
             + "already exists, nothing changes, so the request can be repeated.",
-        JsonBody = new OpenApiSchema
-        {
-            Type = JsonSchemaType.Object,
-            AdditionalPropertiesAllowed = false,
-            Required = new HashSet<string> { "name", "kind" },
-            Properties = new Dictionary<string, IOpenApiSchema>
-            {
-                ["name"] = Text("1 to 40 letters, digits, dots, dashes and underscores."),
-                ["kind"] = Text("The kind of its state machine, as the program names it in `WithRaftGroups`."),
-            },
-        },
+        JsonBody = ApiDocument.Fields(
+            ["name", "kind"],
+            ("name", ApiDocument.Text("1 to 40 letters, digits, dots, dashes and underscores.")),
+            ("kind", ApiDocument.Text("The kind of its state machine, as the program names it in `WithRaftGroups`."))),
         IsRepeatable = true,
         BodyExample = new JsonObject { ["name"] = Name, ["kind"] = "orders" },
         Answer = "The group.",
@@ -73,6 +65,4 @@ internal static class GroupsDocument
         [409] = new("Refused", "There is a group tenant-7 already, of the kind store."),
         [503] = new("No answer", "No node leads: n1 is follower in term 2; n2 does not answer; n3 does not answer."),
     };
-
-    private static OpenApiSchema Text(string description) => new() { Type = JsonSchemaType.String, Description = description };
 }

@@ -1,5 +1,7 @@
-using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
+using System.Text.Unicode;
+using System.Web;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
@@ -13,15 +15,13 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <c>a%2Fb</c> are the same key, <c>a%252Fb</c> is <c>a%2Fb</c>, and trailing or repeated slashes belong to the key. The key
 /// comes from the request line, because ASP.NET Core's path leaves <c>%2F</c> encoded and decodes <c>%252F</c> to the same.
 /// </summary>
-internal static class KeyPath
+internal static partial class KeyPath
 {
     /// <summary>The rule, for the documentation of the API.</summary>
     public const string Rule =
         "The key is everything after `/kv/`, percent-decoded once as UTF-8: `a/b` and `a%2Fb` are the same key, and trailing "
         + "or repeated slashes belong to it. `.` and `..` between slashes are rejected; encode such slashes as `%2F`. 1 to "
         + "1024 bytes.";
-
-    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
     /// <summary>Reads the key.</summary>
     /// <exception cref="RequestProblemException">The key is missing or invalid.</exception>
@@ -84,35 +84,18 @@ internal static class KeyPath
     private static string Decode(string encoded, string what)
     {
         if (!encoded.Contains('%', StringComparison.Ordinal) && Ascii.IsValid(encoded)) return encoded;
-        var bytes = new byte[encoded.Length];
-        var count = 0;
-        for (var i = 0; i < encoded.Length; i++)
-        {
-            if (encoded[i] != '%')
-            {
-                bytes[count++] = char.IsAscii(encoded[i]) ? (byte)encoded[i] : throw NotUtf8(what);
-                continue;
-            }
+        if (Undecodable().Match(encoded) is { Success: true } first)
+            throw first.Value == "%"
+                ? Bad(what, $"A % in the {what} is not followed by two hexadecimal digits. Encode the character % as %25.")
+                : NotUtf8(what);
 
-            if (i + 2 >= encoded.Length || !TryHex(encoded.AsSpan(i + 1, 2), out bytes[count]))
-                throw Bad(
-                    what, $"A % in the {what} is not followed by two hexadecimal digits. Encode the character % as %25.");
-            count++;
-            i += 2;
-        }
-
-        try
-        {
-            return StrictUtf8.GetString(bytes, 0, count);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw NotUtf8(what);
-        }
+        // Only in a query does a plus stand for a space.
+        var bytes = HttpUtility.UrlDecodeToBytes(encoded.Replace("+", "%2B", StringComparison.Ordinal));
+        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : throw NotUtf8(what);
     }
 
-    private static bool TryHex(ReadOnlySpan<char> digits, out byte value) =>
-        byte.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
+    [GeneratedRegex(@"[^\x00-\x7F]|%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex Undecodable();
 
     private static RequestProblemException NotUtf8(string what) =>
         Bad(what, $"The {what} is not valid UTF-8. Percent-encode its UTF-8 bytes.");

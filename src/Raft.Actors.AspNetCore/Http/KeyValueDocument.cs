@@ -136,15 +136,7 @@ internal static class KeyValueDocument
         [413] = KeyTooLarge,
     };
 
-    private static OpenApiParameter Key => new()
-    {
-        Name = "key",
-        In = ParameterLocation.Path,
-        Required = true,
-        Description = KeyPath.Rule,
-        Schema = ApiDocument.Text(),
-        Example = "colour",
-    };
+    private static OpenApiParameter Key => ApiDocument.Path("key", KeyPath.Rule, "colour");
 
     /// <summary>The parameter that says how recent a read is.</summary>
     public static OpenApiParameter Consistency => ApiDocument.Query(

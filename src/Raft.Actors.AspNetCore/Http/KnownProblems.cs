@@ -98,11 +98,15 @@ internal static class KnownProblems
 
     /// <summary>Makes endpoints write problems on their own, however the application handles exceptions.</summary>
     public static TBuilder WithKnownProblems<TBuilder>(this TBuilder routes)
+        where TBuilder : IEndpointConventionBuilder => routes.Around(AnswerAsync);
+
+    /// <summary>Runs endpoints inside a middleware of their own.</summary>
+    public static TBuilder Around<TBuilder>(this TBuilder routes, Func<HttpContext, RequestDelegate, Task> middleware)
         where TBuilder : IEndpointConventionBuilder
     {
         routes.Add(endpoint =>
         {
-            if (endpoint.RequestDelegate is { } route) endpoint.RequestDelegate = context => AnswerAsync(context, route);
+            if (endpoint.RequestDelegate is { } route) endpoint.RequestDelegate = context => middleware(context, route);
         });
         return routes;
     }

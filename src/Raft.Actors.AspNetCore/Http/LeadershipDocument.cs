@@ -12,19 +12,8 @@ internal static class LeadershipDocument
     {
         Description = "Takes no election timeout and loses no write: the leader first brings the other node up to date. Every "
             + "node accepts the request. Without `to`, the leader chooses the most suitable node.",
-        JsonBody = new OpenApiSchema
-        {
-            Type = JsonSchemaType.Object,
-            AdditionalPropertiesAllowed = false,
-            Properties = new Dictionary<string, IOpenApiSchema>
-            {
-                ["to"] = new OpenApiSchema
-                {
-                    Type = JsonSchemaType.String | JsonSchemaType.Null,
-                    Description = "The new leader.",
-                },
-            },
-        },
+        JsonBody = ApiDocument.Fields(
+            [], ("to", new() { Type = JsonSchemaType.String | JsonSchemaType.Null, Description = "The new leader." })),
         BodyExample = new JsonObject { ["to"] = "n2" },
         Example = new TransferAnswer("n1", "n2", Term: 4),
         Answer = "The node that `to` names was elected and replaces the old leader. If it led already, `from` equals `to`.",

@@ -105,15 +105,8 @@ internal static class LeaseDocument
 
     private static LeaseAnswer Example => new(Lease, TtlMs: 60_000, RemainingMs: 41_500, KeyCount: 1);
 
-    private static OpenApiParameter Id => new()
-    {
-        Name = "id",
-        In = ParameterLocation.Path,
-        Required = true,
-        Description = "The id of the lease.",
-        Schema = ApiDocument.Integer(),
-        Example = Lease,
-    };
+    private static OpenApiParameter Id =>
+        ApiDocument.Required("id", "The id of the lease.", ApiDocument.Integer(), Lease, ParameterLocation.Path);
 
     /// <summary>Describes the query parameter that names a lease.</summary>
     public static OpenApiParameter Parameter(string description, bool isRequired = false)

@@ -20,7 +20,7 @@ internal static class MembersDocument
             Force,
             Wait,
         ],
-        JsonBody = NodeSchema("node", "The node to add."),
+        JsonBody = ApiDocument.Fields(["node"], ("node", ApiDocument.Text("The node to add."))),
         BodyExample = new JsonObject { ["node"] = "n4" },
         Problems = WithBody(Problems(
             "The body or a parameter is invalid, or the node is already a member.",
@@ -53,7 +53,7 @@ internal static class MembersDocument
         Description = "The new node first catches up. Then it gets the vote of the old one, which is removed in the same step "
             + "and may already be gone for good." + Continues,
         Parameters = [Node("The voter to replace.", "n3"), Force, Wait],
-        JsonBody = NodeSchema("by", "The new node: a learner, or a node as for `addMember`."),
+        JsonBody = ApiDocument.Fields(["by"], ("by", ApiDocument.Text("The new node: a learner, or a node as for `addMember`."))),
         BodyExample = new JsonObject { ["by"] = "n4" },
         Problems = WithBody(Problems(
             "The body or a parameter is invalid, or the new node is already a voter.",
@@ -98,15 +98,4 @@ internal static class MembersDocument
     };
 
     private static OpenApiParameter Node(string description, string example) => ApiDocument.Path("node", description, example);
-
-    private static OpenApiSchema NodeSchema(string field, string description) => new()
-    {
-        Type = JsonSchemaType.Object,
-        AdditionalPropertiesAllowed = false,
-        Required = new HashSet<string> { field },
-        Properties = new Dictionary<string, IOpenApiSchema>
-        {
-            [field] = new OpenApiSchema { Type = JsonSchemaType.String, Description = description },
-        },
-    };
 }

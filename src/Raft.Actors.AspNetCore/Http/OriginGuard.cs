@@ -1,5 +1,4 @@
 using System.Net;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
@@ -97,18 +96,4 @@ internal sealed class OriginGuard(IReadOnlyList<string> hosts, string howToList)
         "Cross-site request",
         "A page from another site sent this request. Nothing was done. If a proxy serves this API under another name, "
         + $"{howToList}.");
-}
-
-/// <summary>Adds an <see cref="OriginGuard"/> to endpoints.</summary>
-internal static class OriginGuardExtensions
-{
-    public static TBuilder WithOriginGuard<TBuilder>(this TBuilder endpoints, OriginGuard guard)
-        where TBuilder : IEndpointConventionBuilder
-    {
-        endpoints.Add(endpoint =>
-        {
-            if (endpoint.RequestDelegate is { } route) endpoint.RequestDelegate = context => guard.InvokeAsync(context, route);
-        });
-        return endpoints;
-    }
 }

@@ -55,15 +55,7 @@ internal static class ReplicatedActorDocument
         Parameters =
         [
             Kind,
-            new OpenApiParameter
-            {
-                Name = "name",
-                In = ParameterLocation.Query,
-                Required = true,
-                Description = "The actor's name.",
-                Schema = ApiDocument.Text(),
-                Example = "ann",
-            },
+            ApiDocument.Required("name", "The actor's name.", ApiDocument.Text(), "ann"),
             KeyValueDocument.Consistency,
         ],
         Answer = "The actor. One that was deleted recently has no state, but still has its commands.",

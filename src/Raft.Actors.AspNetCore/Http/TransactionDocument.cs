@@ -48,15 +48,11 @@ internal static class TransactionDocument
         Description = $"Deletes them in one revision. More than {KeyValueStore.MaxDeletedKeys} keys need a `limit`.",
         Parameters =
         [
-            new OpenApiParameter
-            {
-                Name = "prefix",
-                In = ParameterLocation.Query,
-                Required = true,
-                Description = "The start of the keys. It must not be empty; only a transaction can delete all keys.",
-                Schema = ApiDocument.Text(),
-                Example = "col",
-            },
+            ApiDocument.Required(
+                "prefix",
+                "The start of the keys. It must not be empty; only a transaction can delete all keys.",
+                ApiDocument.Text(),
+                "col"),
             ApiDocument.Query("limit", "Delete only the first keys, at most so many.", ApiDocument.Integer(), 1000),
             IdempotencyHeader.Parameter,
         ],

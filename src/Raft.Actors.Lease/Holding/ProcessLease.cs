@@ -104,10 +104,9 @@ internal sealed class ProcessLease(Task<LockStore> store, LeaseTimes times, Time
                 var coordinator = new Coordinator(locks.Leases, time) { RenewalInterval = times.Interval };
                 return await coordinator.KeepLeaseAsync(times.TimeToLive, cancellationToken).ConfigureAwait(false);
             }
-#pragma warning disable CA1031 // Even a refusal can end: members are upgraded, and tokens are created.
             catch (Exception e)
-#pragma warning restore CA1031
             {
+                // Even a refusal can end: members are upgraded, and tokens are created.
                 _problem = e.Message;
             }
 

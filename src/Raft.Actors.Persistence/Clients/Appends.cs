@@ -68,10 +68,9 @@ internal sealed class Appends
             _bytes += bytes;
             return null;
         }
-#pragma warning disable CA1031 // A serializer may throw anything; only this write is rejected.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // A serializer may throw anything; only this write is rejected.
             while (append.Events.Count > before) append.Events.RemoveAt(append.Events.Count - 1);
             return e;
         }

@@ -68,10 +68,9 @@ internal sealed class OperationBatcher(Func<Command, Task<Results>> propose, Act
             var results = await propose(command).ConfigureAwait(false);
             for (var i = 0; i < batch.Count; i++) batch[i].SetResult(results.Operations[i]);
         }
-#pragma warning disable CA1031 // The callers get it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The callers get it.
             // What has waited as long would only fail later, each batch after a timeout of its own.
             foreach (var waiting in batch.Concat(TakeUpTo(newest))) waiting.TrySetException(e);
         }

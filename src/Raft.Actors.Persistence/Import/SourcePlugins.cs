@@ -4,41 +4,32 @@ using Akka.Persistence;
 namespace Raft.Actors.Persistence.Import;
 
 /// <summary>Reads another journal and its snapshot store in a <see cref="SourceSystem"/>. Thread-safe.</summary>
-internal sealed class SourcePlugins
+internal sealed class SourcePlugins(ActorSystem system, string journal, string? snapshotStore, CancellationToken token)
 {
     public const int EventsAtOnce = 500;
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly ActorSystem _system;
-    private readonly IActorRef _journal;
-    private readonly IActorRef? _snapshots;
-    private readonly CancellationToken _token;
+    private readonly IActorRef _journal = Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(journal);
+    private readonly IActorRef? _snapshots =
+        snapshotStore is null ? null : Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(snapshotStore);
 
-    public SourcePlugins(ActorSystem system, string journal, string? snapshotStore, CancellationToken token)
-    {
-        var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
-        (_system, _journal, _token, Name) = (system, plugins.JournalFor(journal), token, journal);
-        _snapshots = snapshotStore is null ? null : plugins.SnapshotStoreFor(snapshotStore);
-    }
-
-    public string Name { get; }
-
+    public string Name => journal;
     public bool HasSnapshots => _snapshots is not null;
 
     /// <summary>The highest sequence number is reliable only if it is at least <paramref name="from"/>.</summary>
     public async Task<Replay> ReplayAsync(string persistenceId, long from, long to, long max)
     {
         var done = new TaskCompletionSource<Replay>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var reader = _system.ActorOf(Props.Create(() => new Reader(done)));
+        var reader = system.ActorOf(Props.Create(() => new Reader(done)));
         try
         {
             _journal.Tell(new ReplayMessages(from, to, max, persistenceId, reader), reader);
-            return await done.Task.WaitAsync(AnswerTimeout, _token).ConfigureAwait(false);
+            return await done.Task.WaitAsync(AnswerTimeout, token).ConfigureAwait(false);
         }
         finally
         {
-            _system.Stop(reader);
+            system.Stop(reader);
         }
     }
 
@@ -64,7 +55,7 @@ internal sealed class SourcePlugins
     {
         if (_snapshots is null) return null;
         var load = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue);
-        var answer = await _snapshots.Ask(load, AnswerTimeout, _token).ConfigureAwait(false);
+        var answer = await _snapshots.Ask(load, AnswerTimeout, token).ConfigureAwait(false);
         return answer is LoadSnapshotResult result ? result.Snapshot : throw new InvalidOperationException(
             $"The snapshot of {persistenceId} can't be read.", (answer as LoadSnapshotFailed)?.Cause);
     }

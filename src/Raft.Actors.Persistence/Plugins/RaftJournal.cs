@@ -87,10 +87,9 @@ internal sealed class RaftJournal : AsyncWriteJournal
             await StoreAsync(appends.All).ConfigureAwait(false);
             lock (_answering) request.Succeed(appends.Rejections, self);
         }
-#pragma warning disable CA1031 // Whatever went wrong, the persistent actor must learn it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Whatever went wrong, the persistent actor must learn it.
             lock (_answering) request.Fail(e, self);
         }
     }

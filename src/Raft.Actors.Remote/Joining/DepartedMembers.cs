@@ -28,7 +28,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
     /// <summary>Set by Akka.NET.</summary>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, Interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Interval);
 
     private void Look(IReadOnlyList<HostPort>? listed)
     {
@@ -56,8 +56,5 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
         member.Address, ClusterDirectory.NodeOf(member), member.Status,
         _unreachableSince.TryGetValue(member, out var since) ? now - since : null, _proofs.Transport?.NodeAt(member.Address));
 
-    private sealed class Tick : INoSerializationVerificationNeeded
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : INoSerializationVerificationNeeded;
 }

@@ -37,10 +37,9 @@ internal sealed class DiscoveredProcesses(ServiceDiscovery method, Lookup lookup
             (_listed, _hasFailed) = (addresses.Contains(self) ? addresses : null, false);
             return [.. seeds.Where(seed => seed.Addresses.Count > 0)];
         }
-#pragma warning disable CA1031 // Each method has exceptions of its own.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Each method has exceptions of its own.
             if (!_hasFailed) log.Warning("Can't look up the processes of {Name}, and keeps trying: {Reason}", Name, e.Message);
             (_listed, _hasFailed) = (null, true);
             return [];

@@ -10,27 +10,18 @@ internal sealed class Inquiry : ReceiveActor
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    private readonly ActorSelection _asked;
-    private readonly IReadOnlyList<string> _texts;
-
     public Inquiry(ActorSelection asked, IReadOnlyList<string> texts)
     {
-        _asked = asked;
-        _texts = texts;
         Receive<string>(OnText);
         Receive<ReceiveTimeout>(_ => Context.Stop(Self));
+        Context.SetReceiveTimeout(Timeout);
+        foreach (var text in texts) asked.Tell(text, Self);
     }
 
     /// <param name="asked">The process to ask.</param>
     /// <param name="texts">The texts to send; the last one is the request.</param>
     public static Props Props(ActorSelection asked, IReadOnlyList<string> texts) =>
         Akka.Actor.Props.Create(() => new Inquiry(asked, texts));
-
-    protected override void PreStart()
-    {
-        Context.SetReceiveTimeout(Timeout);
-        foreach (var text in _texts) _asked.Tell(text, Self);
-    }
 
     private void OnText(string text)
     {

@@ -76,7 +76,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TimeSpan.Zero, Interval);
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
     }
 
     private void OnTick()
@@ -121,7 +121,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         (_clusters.Own, _knowsCluster) = (id, true);
         if (!isFirst) return;
         if (id is null) JoinWhereAlone();
-        else Timers.StartSingleTimer(nameof(Asked), Asked.Instance, Listening);
+        else Timers.StartSingleTimer(nameof(Asked), new Asked(), Listening);
     }
 
     /// <summary>Processes without a node, such as lighthouses, learn their Raft cluster only from others.</summary>
@@ -272,15 +272,9 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         return new AkkaClusterView(isRequest, AkkaClusterView.NameOf(_cluster.SelfUniqueAddress), seen);
     }
 
-    private sealed class Tick : INoSerializationVerificationNeeded
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : INoSerializationVerificationNeeded;
 
-    private sealed class Asked : INoSerializationVerificationNeeded
-    {
-        public static readonly Asked Instance = new();
-    }
+    private sealed record Asked : INoSerializationVerificationNeeded;
 
     private sealed record OwnCluster(string? Id) : INoSerializationVerificationNeeded;
 

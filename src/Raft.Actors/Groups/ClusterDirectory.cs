@@ -42,18 +42,10 @@ internal static class ClusterDirectory
     /// <summary>Returns the Raft node of a member of the Akka cluster.</summary>
     /// <param name="member">The member.</param>
     /// <returns>The node; null if the member has none.</returns>
-    public static NodeId? NodeOf(Akka.Cluster.Member member)
-    {
-        var role = member.Roles.FirstOrDefault(IsRole);
-        try
-        {
-            return role is null ? null : NodeId.Parse(role[RolePrefix.Length..]);
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
-    }
+    public static NodeId? NodeOf(Akka.Cluster.Member member) =>
+        member.Roles.FirstOrDefault(IsRole)?[RolePrefix.Length..] is { } name && NameRule.IsValid(name)
+            ? new NodeId(name)
+            : null;
 
     /// <summary>Returns the Raft node of a member that has proven its name, or need not; otherwise null.</summary>
     /// <param name="system">The ActorSystem.</param>

@@ -79,18 +79,12 @@ internal sealed class DiagnosticsActor : ReceiveActor
     private async Task<PeerView> PingAsync(NodeId node, IActorRef diagnostics, TimeSpan timeout)
     {
         var asked = _clock.HighResMonotonicClock;
-        try
-        {
-            var ping = new DiagnosticsPing(_settings.NodeId, AsksOn: true);
-            var pong = await diagnostics.Ask<DiagnosticsPong>(ping, timeout).ConfigureAwait(false);
-            var roundTrip = _clock.HighResMonotonicClock - asked;
-            var ahead = pong.UnixMilliseconds - (_clock.Now - (roundTrip / 2)).ToUnixTimeMilliseconds();
-            return new PeerView(node, (long)roundTrip.TotalMicroseconds, ahead, null) { Hears = pong.Heard };
-        }
-        catch (AskTimeoutException)
-        {
-            return new PeerView(node, null, null, null);
-        }
+        var ping = new DiagnosticsPing(_settings.NodeId, AsksOn: true);
+        var pong = await diagnostics.TryAskAsync<DiagnosticsPong>(ping, timeout).ConfigureAwait(false);
+        if (pong is null) return new PeerView(node, null, null, null);
+        var roundTrip = _clock.HighResMonotonicClock - asked;
+        var ahead = pong.UnixMilliseconds - (_clock.Now - (roundTrip / 2)).ToUnixTimeMilliseconds();
+        return new PeerView(node, (long)roundTrip.TotalMicroseconds, ahead, null) { Hears = pong.Heard };
     }
 
     /// <summary>

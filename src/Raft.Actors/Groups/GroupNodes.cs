@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Monitoring;
@@ -106,7 +107,8 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     public async Task<IReadOnlyList<NodeDiagnostics>> DiagnoseAllAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var answers = Known.Select(m => DiagnoseAsync(DiagnosticsActorOf(m), timeout, cancellationToken));
+        var answers = Known.Select(m => DiagnosticsActorOf(m)
+            .TryAskAsync<object>(GetDiagnostics.Instance, timeout, cancellationToken));
         return [.. (await Task.WhenAll(answers).ConfigureAwait(false)).OfType<NodeDiagnostics>()];
     }
 
@@ -188,35 +190,14 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         return new NoSuchNodeException($"No address is known for node {node}. {known}");
     }
 
-    private static async Task<NodeDiagnostics?> DiagnoseAsync(
-        IActorRef diagnostics, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await diagnostics.Ask<object>(GetDiagnostics.Instance, timeout, cancellationToken).ConfigureAwait(false)
-                as NodeDiagnostics;
-        }
-        catch (AskTimeoutException)
-        {
-            return null;
-        }
-    }
-
     private async Task<NodeView> AskAsync(RaftMember member, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var seen = new NodeView(new MemberStatus(member.Id, member.Address), Status: null, Down: null);
-        try
-        {
-            var node = Reference(member);
-            var answer = await node.Ask<object>(GetStatus.Instance, timeout, cancellationToken).ConfigureAwait(false);
-            if (IsOfSuccessor(answer, member.Id)) return Silent(seen);
-            _heard[member.Id] = Now;
-            return seen with { Status = answer as NodeStatus, Down = answer as NodeDown, LastHeard = TimeSpan.Zero };
-        }
-        catch (AskTimeoutException)
-        {
-            return Silent(seen);
-        }
+        var node = Reference(member);
+        var answer = await node.TryAskAsync<object>(GetStatus.Instance, timeout, cancellationToken).ConfigureAwait(false);
+        if (answer is null || IsOfSuccessor(answer, member.Id)) return Silent(seen);
+        _heard[member.Id] = Now;
+        return seen with { Status = answer as NodeStatus, Down = answer as NodeDown, LastHeard = TimeSpan.Zero };
     }
 
     /// <summary>Whether another node has answered at a node's address. One of another cluster is shown, as a mistake.</summary>

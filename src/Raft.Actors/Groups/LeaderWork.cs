@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Reads;
 
@@ -56,18 +57,9 @@ internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan i
         }
     }
 
-    private async Task<LeadershipLease> AskAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            var answer = await node.Ask<object>(LeaseLeadership.Instance, timeout, cancellationToken).ConfigureAwait(false);
-            return answer as LeadershipLease ?? LeadershipLease.None;
-        }
-        catch (AskTimeoutException)
-        {
-            return LeadershipLease.None;
-        }
-    }
+    private async Task<LeadershipLease> AskAsync(CancellationToken cancellationToken) =>
+        await node.TryAskAsync<object>(LeaseLeadership.Instance, timeout, cancellationToken).ConfigureAwait(false)
+            as LeadershipLease ?? LeadershipLease.None;
 
     /// <summary>The time that the work has. Timers can be late, so it ends a little before the lease.</summary>
     private TimeSpan Left(LeadershipLease lease) => lease.Until - (interval / 4) - clock.HighResMonotonicClock;

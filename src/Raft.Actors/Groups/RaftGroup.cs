@@ -312,17 +312,9 @@ public sealed class RaftGroup : IRaftGroup
     internal bool HasCalls { get; private set; }
 
     /// <summary>Transfers the leadership, if this process's node leads, because the ActorSystem is about to end.</summary>
-    internal async Task TransferOnShutdownAsync()
-    {
-        try
-        {
-            await Node.Ask<object>(TransferOnShutdown.Instance, 2 * Settings.ElectionTimeoutMax).ConfigureAwait(false);
-        }
-        catch (AskTimeoutException)
-        {
-            // The other nodes elect a leader when their election timeouts expire.
-        }
-    }
+    /// <remarks>Without an answer, the other nodes elect a leader when their election timeouts expire.</remarks>
+    internal Task TransferOnShutdownAsync() =>
+        Node.TryAskAsync<object>(TransferOnShutdown.Instance, 2 * Settings.ElectionTimeoutMax);
 
     /// <summary>Stops this process's node for good, because the group was dropped or has moved. Its journal remains.</summary>
     /// <exception cref="OperationCanceledException">An actor did not stop in time; call it again.</exception>

@@ -15,37 +15,26 @@ namespace Raft.Host.Dev;
 /// The cluster of <c>raft dev</c>: real nodes with real faults. Besides the nodes there is an observer, a gateway without faults,
 /// through which the dashboards of all nodes see the cluster, even those of crashed nodes.
 /// </summary>
-internal sealed class DevCluster : IAsyncDisposable
+internal sealed class DevCluster(
+    ActorSystem observer, RaftGateway group, DevLinks links, SlowMotion motion, LocalCluster local, DevNode[] nodes)
+    : IAsyncDisposable
 {
     private readonly SemaphoreSlim _oneAtATime = new(1);
-    private readonly ActorSystem _observer;
-    private readonly DevLinks _links;
-
-    private DevCluster(
-        ActorSystem observer, RaftGateway group, DevLinks links, SlowMotion motion, LocalCluster local, DevNode[] nodes)
-    {
-        _observer = observer;
-        _links = links;
-        Observer = group;
-        Motion = motion;
-        Local = local;
-        Nodes = nodes;
-    }
 
     /// <summary>The nodes, sorted by name.</summary>
-    public IReadOnlyList<DevNode> Nodes { get; }
+    public IReadOnlyList<DevNode> Nodes => nodes;
 
     /// <summary>The group, as the observer sees it.</summary>
-    public RaftGateway Observer { get; }
+    public RaftGateway Observer => group;
 
     /// <summary>The nodes as they were first started.</summary>
-    public LocalCluster Local { get; }
+    public LocalCluster Local => local;
 
     /// <summary>The speed of the nodes, and their messages.</summary>
-    public SlowMotion Motion { get; }
+    public SlowMotion Motion => motion;
 
     /// <summary>The cut links.</summary>
-    public IEnumerable<(NodeId From, NodeId To)> Cuts => _links.Cuts;
+    public IEnumerable<(NodeId From, NodeId To)> Cuts => links.Cuts;
 
     /// <summary>Starts all nodes.</summary>
     /// <param name="nodes">The options of each node.</param>
@@ -107,7 +96,7 @@ internal sealed class DevCluster : IAsyncDisposable
         if (node.State == DevNodeState.Crashed) return;
         var address = node.Address;
         await node.CrashAsync().ConfigureAwait(false);
-        Cluster.Get(_observer).Down(address);
+        Cluster.Get(observer).Down(address);
     }
 
     /// <summary>Cuts a link in both directions.</summary>
@@ -115,7 +104,7 @@ internal sealed class DevCluster : IAsyncDisposable
     public void Cut(DevNode a, DevNode b)
     {
         RequireLink(a, b);
-        _links.Cut(a.Id, b.Id);
+        links.Cut(a.Id, b.Id);
     }
 
     /// <summary>Heals a link.</summary>
@@ -123,14 +112,14 @@ internal sealed class DevCluster : IAsyncDisposable
     public void Heal(DevNode a, DevNode b)
     {
         RequireLink(a, b);
-        _links.Heal(a.Id, b.Id);
+        links.Heal(a.Id, b.Id);
     }
 
     /// <summary>Ends all faults.</summary>
     /// <exception cref="StartupException">A node can't start again.</exception>
     public async Task HealAllAsync()
     {
-        _links.HealAll();
+        links.HealAll();
         foreach (var node in Nodes)
         {
             if (node.State == DevNodeState.Paused) node.Resume();
@@ -142,7 +131,7 @@ internal sealed class DevCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Motion.Dispose();
-        await Task.WhenAll(Nodes.Select(n => n.StopAsync()).Append(ActorSystems.StopAsync(_observer))).ConfigureAwait(false);
+        await Task.WhenAll(Nodes.Select(n => n.StopAsync()).Append(ActorSystems.StopAsync(observer))).ConfigureAwait(false);
         _oneAtATime.Dispose();
     }
 

@@ -11,22 +11,12 @@ namespace Raft.Host.Hosting;
 /// The data folder of a node. It has the journal or, with PostgreSQL, marks that show what the database lost; the node id; and a
 /// lock, since two processes on one journal would corrupt it. The owner is checked before anything is written.
 /// </summary>
-internal sealed class DataFolder : IDisposable
+internal sealed class DataFolder(string path, FileStream held, NodeId node, INodeJournal journal) : IDisposable
 {
     /// <summary>The folder inside it in which a restore writes.</summary>
     public const string UnfinishedRestore = ServiceFolder.UnfinishedRestore;
 
     private const string NameFile = "node-id";
-
-    private readonly FileStream _lock;
-
-    private DataFolder(string path, FileStream @lock, NodeId node, INodeJournal journal)
-    {
-        Folder = path;
-        _lock = @lock;
-        Node = node;
-        Journal = journal;
-    }
 
     /// <summary>
     /// Returns whether a folder belongs to a single node; a folder that replicas share contains one folder per node.
@@ -54,13 +44,13 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>The id of the node that owns the folder.</summary>
-    public NodeId Node { get; }
+    public NodeId Node => node;
 
     /// <summary>The path of the folder.</summary>
-    public string Folder { get; }
+    public string Folder => path;
 
     /// <summary>The journal of the node.</summary>
-    public INodeJournal Journal { get; }
+    public INodeJournal Journal => journal;
 
     /// <summary>Opens a data folder for a node, creates it if it does not exist, and checks its contents.</summary>
     /// <param name="path">The path of the folder.</param>
@@ -104,7 +94,7 @@ internal sealed class DataFolder : IDisposable
     public void Dispose()
     {
         Journal.Dispose();
-        _lock.Dispose();
+        held.Dispose();
     }
 
     private static NodeId? ReadName(string folder)

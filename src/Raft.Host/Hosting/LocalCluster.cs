@@ -12,7 +12,7 @@ namespace Raft.Host.Hosting;
 /// <summary>
 /// A cluster in one process: each node has its own ActorSystem and journal, and they are connected by Akka.Remote over loopback.
 /// </summary>
-internal sealed class LocalCluster : IAsyncDisposable
+internal sealed class LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, RaftOptions settings) : IAsyncDisposable
 {
     /// <summary>HOCON for nodes that stop together, so that no node can take over the leadership.</summary>
     public const string StopsTogether = "raft.transfer-at-shutdown = off";
@@ -20,18 +20,8 @@ internal sealed class LocalCluster : IAsyncDisposable
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly Address _seed;
-    private readonly RaftOptions _settings;
-
-    private LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, RaftOptions settings)
-    {
-        Nodes = nodes;
-        _seed = seed;
-        _settings = settings;
-    }
-
     /// <summary>The nodes n1, n2, …</summary>
-    public IReadOnlyList<NodeHost> Nodes { get; }
+    public IReadOnlyList<NodeHost> Nodes => nodes;
 
     /// <summary>Starts all nodes.</summary>
     /// <param name="nodes">The options of each node.</param>
@@ -61,8 +51,8 @@ internal sealed class LocalCluster : IAsyncDisposable
     /// <summary>Starts a prepared node as a node of this cluster.</summary>
     public async Task JoinAsync(NodeHost node)
     {
-        await node.StartAsync(_settings).ConfigureAwait(false);
-        Cluster.Get(node.System).JoinSeedNodes([_seed]);
+        await node.StartAsync(settings).ConfigureAwait(false);
+        Cluster.Get(node.System).JoinSeedNodes([seed]);
     }
 
     /// <summary>Waits for a leader that a majority follows.</summary>

@@ -9,24 +9,15 @@ using Raft.Programs.Addresses;
 namespace Raft.Host.Hosting;
 
 /// <summary>The HTTP server of a node or a gateway.</summary>
-internal sealed class NodeServer : IAsyncDisposable
+internal sealed class NodeServer(WebApplication app, ApiOptions options) : IAsyncDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly WebApplication _app;
-    private readonly ApiOptions _options;
-
-    private NodeServer(WebApplication app, ApiOptions options)
-    {
-        _app = app;
-        _options = options;
-    }
-
     /// <summary>The URL of the dashboard.</summary>
-    public string Url => _app.Urls.First() + _options.BasePath;
+    public string Url => app.Urls.First() + options.BasePath;
 
     /// <summary>The URL of the API.</summary>
-    public string Api => Url + _options.Prefix;
+    public string Api => Url + options.Prefix;
 
     /// <summary>Starts the server for a node.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
@@ -63,7 +54,7 @@ internal sealed class NodeServer : IAsyncDisposable
     /// <summary>Stops the server. Requests in flight get a moment to complete.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _app.StopAsync(StopTimeout).ConfigureAwait(false);
-        await _app.DisposeAsync().ConfigureAwait(false);
+        await app.StopAsync(StopTimeout).ConfigureAwait(false);
+        await app.DisposeAsync().ConfigureAwait(false);
     }
 }

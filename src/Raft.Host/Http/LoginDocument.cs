@@ -32,16 +32,7 @@ internal static class LoginDocument
     {
         Description = $"It needs no token. The session ends after {Logins.SessionLife.TotalHours} hours, with the process, or "
             + "when the token that created the link is revoked.",
-        JsonBody = new OpenApiSchema
-        {
-            Type = JsonSchemaType.Object,
-            AdditionalPropertiesAllowed = false,
-            Required = new HashSet<string> { "code" },
-            Properties = new Dictionary<string, IOpenApiSchema>
-            {
-                ["code"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = "What follows `#login=`." },
-            },
-        },
+        JsonBody = ApiDocument.Fields(["code"], ("code", ApiDocument.Text("What follows `#login=`."))),
         BodyExample = new JsonObject { ["code"] = Code },
         Answer = "The session.",
         Example = new SessionAnswer("raft_…", Time),

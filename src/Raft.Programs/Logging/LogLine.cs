@@ -24,6 +24,14 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
     /// <summary>The exception that caused the event; null if there is none.</summary>
     public Exception? Cause { get; init; }
 
+    private (string Long, string Short) Names => Level switch
+    {
+        LogLevel.Trace or LogLevel.Debug => ("debug", "dbg"),
+        LogLevel.Information => ("info", "inf"),
+        LogLevel.Warning => ("warning", "wrn"),
+        _ => ("error", "err"),
+    };
+
     /// <summary>
     /// Formats the line as text, such as <c>12:30:15.583 inf n2 term 1: follower → candidate (no leader was heard)</c>.
     /// </summary>
@@ -32,7 +40,7 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
         var time = Time.ToLocalTime().ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
         var source = Source.Length == 0 || IsOurs(Source) ? "" : $"{Source[(Source.LastIndexOf('.') + 1)..]}: ";
         var cause = Cause is null ? "" : $" [{Cause.GetType().Name}: {Cause.Message.ReplaceLineEndings(" ")}]";
-        return $"{time} {Abbreviation()} {source}{Message.ReplaceLineEndings(" ")}{cause}";
+        return $"{time} {Names.Short} {source}{Message.ReplaceLineEndings(" ")}{cause}";
     }
 
     /// <summary>
@@ -45,7 +53,7 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
         {
             json.WriteStartObject();
             json.WriteString("timestamp", Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture));
-            json.WriteString("level", Name());
+            json.WriteString("level", Names.Long);
             json.WriteString("source", Source);
             json.WriteString("message", Message);
             if (Template is not null) json.WriteString("template", Template);
@@ -75,20 +83,4 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
 
         json.WriteEndObject();
     }
-
-    private string Name() => Level switch
-    {
-        LogLevel.Trace or LogLevel.Debug => "debug",
-        LogLevel.Information => "info",
-        LogLevel.Warning => "warning",
-        _ => "error",
-    };
-
-    private string Abbreviation() => Level switch
-    {
-        LogLevel.Trace or LogLevel.Debug => "dbg",
-        LogLevel.Information => "inf",
-        LogLevel.Warning => "wrn",
-        _ => "err",
-    };
 }

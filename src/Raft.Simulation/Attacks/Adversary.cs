@@ -3,6 +3,7 @@ using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
+using Raft.Simulation.Network;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Attacks;
@@ -73,12 +74,13 @@ internal sealed class Adversary(SimulatedGroup group)
         if (!HasAttacked) return false;
         node.Disk.Rewrite(new Forgery(attack, node, disk.SnapshotIndex.Next() + _random.Next((int)entries)).OfEvent);
         node.Host.Start("restart with a rewritten journal");
-        var halts = new HaltListener(group.System);
+        string? reason = null;
+        var halts = new Listener(group.System, "adversary", message => reason ??= (message as NodeHalted)?.Reason);
         node.Supervisor!.Tell(ListenToRole.Instance, halts);
         Wait();
 
         // A new signature can pass the node's own verification, but not the comparison with the others.
-        return halts.Reason?.Contains($"the journal of {node} fails verification", StringComparison.Ordinal) == true
+        return reason?.Contains($"the journal of {node} fails verification", StringComparison.Ordinal) == true
             || (attack == Attack.ResignedLog && node.Findings.Any(f => f.Evidence.Any(s => s.Head.Signer == node.View.Id)));
     }
 
@@ -104,16 +106,5 @@ internal sealed class Adversary(SimulatedGroup group)
     {
         var end = group.Loop.Now + Phase;
         while (group.Loop.Now < end) group.Loop.StepUntil(end);
-    }
-
-    private sealed class HaltListener(ExtendedActorSystem system) : MinimalActorRef
-    {
-        public string? Reason { get; private set; }
-
-        public override ActorPath Path { get; } = system.DeadLetters.Path.Root / "adversary";
-
-        public override IActorRefProvider Provider => system.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender) => Reason ??= (message as NodeHalted)?.Reason;
     }
 }

@@ -1,5 +1,4 @@
 using Raft.Actors.Configuration;
-using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 using Raft.Actors.StateMachines;
@@ -12,7 +11,7 @@ namespace Raft.Simulation.Clusters;
 /// runs as well, and others send to the member, not to its clone. Checks do not observe it, but what it does to the others.
 /// </summary>
 internal sealed class ClonedMachine(SimulatedGroup group, int number)
-    : NodeMachine(group, new SimulatedHost(group.World), "twin", number, group.Settings), IDiskObserver
+    : NodeMachine(group, new SimulatedHost(group.World), "twin", number, group.Settings)
 {
     private readonly HashSet<SimulatedNode> _originals = [];
     private LogIndex _lastIndex;
@@ -22,7 +21,7 @@ internal sealed class ClonedMachine(SimulatedGroup group, int number)
     public bool IsFree => _members is null;
 
     public override SimulatedDisk Disk => field ??= new SimulatedDisk(
-        Group.Loop, Group.System.Serialization, Group.Random("disk twin"), this);
+        Group.Loop, Group.System.Serialization, Group.Random("disk twin"), observer: null);
 
     /// <summary>Whether a clone of this node has run.</summary>
     public bool WasCloned(SimulatedNode node) => _originals.Contains(node);
@@ -54,18 +53,6 @@ internal sealed class ClonedMachine(SimulatedGroup group, int number)
     {
         Host.Crash("end of a clone");
         _members = null;
-    }
-
-    void IDiskObserver.OnStored(IReadOnlyList<RaftEvent> events)
-    {
-    }
-
-    void IDiskObserver.OnDeleted(long toSequenceNr)
-    {
-    }
-
-    void IDiskObserver.OnTrouble(string what)
-    {
     }
 
     protected override RaftSettings OnStarting() => Settings;

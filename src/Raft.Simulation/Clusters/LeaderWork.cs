@@ -1,6 +1,6 @@
-using Akka.Actor;
 using Raft.Actors.Reads;
 using Raft.Simulation.Engine;
+using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Clusters;
 
@@ -23,24 +23,17 @@ internal sealed class LeaderWork(SimulatedGroup group)
         foreach (var node in group.Nodes)
         {
             if (node.Process is { IsPaused: false } process)
-                node.Supervisor!.Tell(LeaseLeadership.Instance, new Worker(group, node, process));
+                node.Supervisor!.Tell(LeaseLeadership.Instance, WorkerOf(node, process));
         }
 
         group.Loop.Schedule(Interval, Ask);
     }
 
-    private sealed class Worker(SimulatedGroup group, SimulatedNode node, SimulatedProcess process) : MinimalActorRef
+    private Listener WorkerOf(SimulatedNode node, SimulatedProcess process) => new(group.System, "worker", message =>
     {
-        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "worker";
-
-        public override IActorRefProvider Provider => group.System.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender)
-        {
-            if (message is not LeadershipLease lease) return;
-            bool IsValid() => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until;
-            if (lease == LeadershipLease.None) group.Observer.OnLeadershipRefused(node.View);
-            else group.Observer.OnLeadershipLeased(node.View, lease, IsValid);
-        }
-    }
+        if (message is not LeadershipLease lease) return;
+        bool IsValid() => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until;
+        if (lease == LeadershipLease.None) group.Observer.OnLeadershipRefused(node.View);
+        else group.Observer.OnLeadershipLeased(node.View, lease, IsValid);
+    });
 }

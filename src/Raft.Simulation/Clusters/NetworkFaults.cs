@@ -29,14 +29,7 @@ internal sealed class NetworkFaults(SimulatedGroup group)
         _ => [],
     };
 
-    private Action Cut(IReadOnlyList<(Machine From, Machine To)> links)
-    {
-        foreach (var (from, to) in links) group.Network[from, to].Cuts++;
-        return () =>
-        {
-            foreach (var (from, to) in links) group.Network[from, to].Cuts--;
-        };
-    }
+    private Action Cut(IReadOnlyList<(Machine From, Machine To)> links) => On(links, link => link.Cuts++, link => link.Cuts--);
 
     private Action Flap(Fault fault, TimeSpan end)
     {

@@ -45,21 +45,23 @@ internal sealed class ProcessTasks(HostProcess process, IScheduler scheduler)
         }
     }
 
+    /// <summary>With the synchronization context of a test framework, continuations would go to the thread pool.</summary>
+    public static void RunWithoutContext(Action action)
+    {
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
+    }
+
     private sealed class Runner : UntypedActor
     {
-        /// <summary>With the synchronization context of a test framework, continuations would go to the thread pool.</summary>
-        protected override void OnReceive(object message)
-        {
-            var context = SynchronizationContext.Current;
-            SynchronizationContext.SetSynchronizationContext(null);
-            try
-            {
-                ((Action)message)();
-            }
-            finally
-            {
-                SynchronizationContext.SetSynchronizationContext(context);
-            }
-        }
+        protected override void OnReceive(object message) => RunWithoutContext((Action)message);
     }
 }

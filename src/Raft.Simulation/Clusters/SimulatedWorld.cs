@@ -16,7 +16,7 @@ internal sealed class SimulatedWorld : IDisposable
 
     private readonly long _seed;
     private readonly SimulatedSystem _system = SimulatedSystem.Rent();
-    private readonly FailureListener _failures;
+    private readonly Listener _failures;
     private SimulatedGroup[] _groups;
     private int _processes;
     private int _operationsLeft;
@@ -29,12 +29,10 @@ internal sealed class SimulatedWorld : IDisposable
         Hosts = [.. options.Settings[0].Select(_ => new SimulatedHost(this))];
         Groups = LiveGroups = _groups =
             [.. options.Settings.Select((own, i) => new SimulatedGroup(this, i, own, options.Workload(), options.PlacesGroups))];
-        Workload[] workloads = [.. _groups.Select(group => group.Workload)];
-        foreach (var group in _groups) group.Workload.Join(group.Number, workloads);
         foreach (var group in _groups) (group.Workload as IHostedWorkload)?.Begin(group);
         Callers = [.. Enumerable.Range(0, options.Clients).Select(i => new Caller(this, i))];
         Network.Connect(_groups[0].Machines.Count);
-        _failures = new FailureListener(this);
+        _failures = new Listener(System, "failures", OnLogged);
         System.EventStream.Subscribe(_failures, typeof(Error));
     }
 
@@ -140,19 +138,12 @@ internal sealed class SimulatedWorld : IDisposable
         }
     }
 
-    private sealed class FailureListener(SimulatedWorld world) : MinimalActorRef
+    private void OnLogged(object message)
     {
-        public override ActorPath Path { get; } = world.System.DeadLetters.Path.Root / "failures";
-
-        public override IActorRefProvider Provider => world.System.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender)
-        {
-            if (message is not Error error) return;
-            var machine = world.Loop.Current is HostProcess host
-                ? host.NodeAt(error.LogSource)
-                : (world.Loop.Current as NetworkedProcess)?.Machines[0];
-            world.AllGroups[machine?.GroupNumber ?? 0].Observer.OnError(machine, error);
-        }
+        if (message is not Error error) return;
+        var machine = Loop.Current is HostProcess host
+            ? host.NodeAt(error.LogSource)
+            : (Loop.Current as NetworkedProcess)?.Machines[0];
+        AllGroups[machine?.GroupNumber ?? 0].Observer.OnError(machine, error);
     }
 }

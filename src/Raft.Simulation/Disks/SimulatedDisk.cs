@@ -11,7 +11,7 @@ namespace Raft.Simulation.Disks;
 /// produces, takes time, and fails as faults demand. A write in progress when the process dies may or may not be on the disk
 /// afterwards: both happen.
 /// </summary>
-internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization, SeededRandom random, IDiskObserver observer)
+internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization, SeededRandom random, IDiskObserver? observer)
 {
     private static readonly TimeSpan MinWrite = TimeSpan.FromMicroseconds(100);
     private static readonly TimeSpan MaxWrite = TimeSpan.FromMilliseconds(2);
@@ -68,7 +68,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
         IsNew = false;
         for (var i = 0; i < events.Count; i++)
             _rows.Add(new Row(_serializer.Manifest(events[i]), _serializer.ToBinary(events[i]), i == events.Count - 1));
-        observer.OnStored(events);
+        observer?.OnStored(events);
     }
 
     /// <summary>
@@ -176,16 +176,10 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
 
     private void Complete(DeleteMessagesTo request)
     {
-        if (!_deletions.Contains(request)) return;
-        if (Trouble.StalledUntil > loop.Now)
-        {
-            loop.Schedule(Trouble.StalledUntil - loop.Now, () => Complete(request));
-            return;
-        }
-
+        if (!_deletions.Contains(request) || Postpone(() => Complete(request))) return;
         _deletions.Remove(request);
         var isFailed = random.Chance(Trouble.Failures);
-        if (isFailed) observer.OnTrouble("deletion failed");
+        if (isFailed) observer?.OnTrouble("deletion failed");
         else Remove(request.ToSequenceNr);
         request.PersistentActor.Tell(
             isFailed
@@ -198,7 +192,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     {
         Drop(toSequenceNr);
         _doneDeletions.Add((LastSequenceNr, _deleted));
-        observer.OnDeleted(toSequenceNr);
+        observer?.OnDeleted(toSequenceNr);
     }
 
     private void Drop(long toSequenceNr)
@@ -220,13 +214,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
 
     private void Complete(PendingWrite pending)
     {
-        if (!_pending.Contains(pending)) return;
-        if (Trouble.StalledUntil > loop.Now)
-        {
-            loop.Schedule(Trouble.StalledUntil - loop.Now, () => Complete(pending));
-            return;
-        }
-
+        if (!_pending.Contains(pending) || Postpone(() => Complete(pending))) return;
         if (IsHeld) pending.IsHeld = true;
         else Finish(pending);
     }
@@ -237,7 +225,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
         var outcome = pending.Outcome;
         if (outcome == WriteOutcome.Done && !Keep(pending.Events)) outcome = WriteOutcome.Failed;
         if (outcome == WriteOutcome.DoneButFailed) KeepLate(pending);
-        if (outcome != WriteOutcome.Done) observer.OnTrouble($"write {outcome}");
+        if (outcome != WriteOutcome.Done) observer?.OnTrouble($"write {outcome}");
         JournalProtocol.Answer(pending.Write, pending.Events, outcome);
     }
 
@@ -265,18 +253,21 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
         return true;
     }
 
+    /// <summary>Returns whether the disk is stalled, and then repeats the work when the stall ends.</summary>
+    private bool Postpone(Action work)
+    {
+        if (Trouble.StalledUntil <= loop.Now) return false;
+        loop.Schedule(Trouble.StalledUntil - loop.Now, work);
+        return true;
+    }
+
     private void Replay(ReplayMessages request)
     {
-        if (Trouble.StalledUntil > loop.Now)
-        {
-            loop.Schedule(Trouble.StalledUntil - loop.Now, () => Replay(request));
-            return;
-        }
-
+        if (Postpone(() => Replay(request))) return;
         _reads--;
         if (Trouble.UnreadableFaults > 0)
         {
-            observer.OnTrouble("read failed");
+            observer?.OnTrouble("read failed");
             request.PersistentActor.Tell(new ReplayMessagesFailure(new DiskFaultException("The disk can't be read.")));
             return;
         }

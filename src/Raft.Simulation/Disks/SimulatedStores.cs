@@ -55,9 +55,6 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
 
     public TimeSpan ScrubPause => TimeSpan.FromSeconds(3);
 
-    /// <summary>The ids of the stores on the disk.</summary>
-    public IEnumerable<long> Ids => _stores.Keys;
-
     /// <summary>Reads a store without faults; null if it does not exist.</summary>
     public IStoreReader? Peek(long id) =>
         _stores.TryGetValue(id, out var contents) ? new MemoryStore(id, new StoreContents { Rows = contents.Rows }) : null;

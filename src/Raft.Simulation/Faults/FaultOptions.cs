@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Raft.Simulation.Faults;
 
 /// <summary>
@@ -13,6 +15,10 @@ public sealed record FaultOptions
 {
     private const double Often = 0.03;
     private const double Seldom = 0.015;
+
+    /// <summary>Each kind has a property of its name.</summary>
+    private static readonly Dictionary<FaultKind, PropertyInfo> Properties =
+        Enum.GetValues<FaultKind>().ToDictionary(kind => kind, kind => typeof(FaultOptions).GetProperty(kind.ToString())!);
 
     /// <summary>No faults.</summary>
     public static readonly FaultOptions None = new();
@@ -156,39 +162,9 @@ public sealed record FaultOptions
 
     /// <summary>Returns the probability of a kind of fault.</summary>
     /// <param name="kind">The kind of fault.</param>
-    public double this[FaultKind kind] => kind switch
-    {
-        FaultKind.Loss => Loss,
-        FaultKind.Duplication => Duplication,
-        FaultKind.Delay => Delay,
-        FaultKind.Reordering => Reordering,
-        FaultKind.Partition => Partition,
-        FaultKind.OneWayPartition => OneWayPartition,
-        FaultKind.Bridge => Bridge,
-        FaultKind.Flapping => Flapping,
-        FaultKind.SlowLink => SlowLink,
-        FaultKind.Crash => Crash,
-        FaultKind.CrashAll => CrashAll,
-        FaultKind.Pause => Pause,
-        FaultKind.SlowStateMachine => SlowStateMachine,
-        FaultKind.SlowDisk => SlowDisk,
-        FaultKind.StalledDisk => StalledDisk,
-        FaultKind.FailingWrites => FailingWrites,
-        FaultKind.RejectedWrites => RejectedWrites,
-        FaultKind.FalseFailures => FalseFailures,
-        FaultKind.FullDisk => FullDisk,
-        FaultKind.UnreadableJournal => UnreadableJournal,
-        FaultKind.DamagedJournal => DamagedJournal,
-        FaultKind.BlankDisk => BlankDisk,
-        FaultKind.TruncatedJournal => TruncatedJournal,
-        FaultKind.RolledBackJournal => RolledBackJournal,
-        FaultKind.ClockDrift => ClockDrift,
-        FaultKind.ClockJump => ClockJump,
-        FaultKind.LeadershipTransfer => LeadershipTransfer,
-        FaultKind.MemberChange => MemberChange,
-        FaultKind.ClonedNode => ClonedNode,
-        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "The kind of fault does not exist."),
-    };
+    public double this[FaultKind kind] => Properties.TryGetValue(kind, out var property)
+        ? (double)property.GetValue(this)!
+        : throw new ArgumentOutOfRangeException(nameof(kind), kind, "The kind of fault does not exist.");
 
     /// <summary>Parses a list such as <c>network,crash</c>.</summary>
     /// <param name="text">
@@ -205,38 +181,12 @@ public sealed record FaultOptions
 
     /// <summary>Combines two sets of faults, with the higher probability for each kind.</summary>
     /// <param name="other">The other set.</param>
-    public FaultOptions And(FaultOptions other) => new()
+    public FaultOptions And(FaultOptions other)
     {
-        Loss = Math.Max(Loss, other.Loss),
-        Duplication = Math.Max(Duplication, other.Duplication),
-        Delay = Math.Max(Delay, other.Delay),
-        Reordering = Math.Max(Reordering, other.Reordering),
-        Partition = Math.Max(Partition, other.Partition),
-        OneWayPartition = Math.Max(OneWayPartition, other.OneWayPartition),
-        Bridge = Math.Max(Bridge, other.Bridge),
-        Flapping = Math.Max(Flapping, other.Flapping),
-        SlowLink = Math.Max(SlowLink, other.SlowLink),
-        Crash = Math.Max(Crash, other.Crash),
-        CrashAll = Math.Max(CrashAll, other.CrashAll),
-        Pause = Math.Max(Pause, other.Pause),
-        SlowStateMachine = Math.Max(SlowStateMachine, other.SlowStateMachine),
-        SlowDisk = Math.Max(SlowDisk, other.SlowDisk),
-        StalledDisk = Math.Max(StalledDisk, other.StalledDisk),
-        FailingWrites = Math.Max(FailingWrites, other.FailingWrites),
-        RejectedWrites = Math.Max(RejectedWrites, other.RejectedWrites),
-        FalseFailures = Math.Max(FalseFailures, other.FalseFailures),
-        FullDisk = Math.Max(FullDisk, other.FullDisk),
-        UnreadableJournal = Math.Max(UnreadableJournal, other.UnreadableJournal),
-        DamagedJournal = Math.Max(DamagedJournal, other.DamagedJournal),
-        BlankDisk = Math.Max(BlankDisk, other.BlankDisk),
-        TruncatedJournal = Math.Max(TruncatedJournal, other.TruncatedJournal),
-        RolledBackJournal = Math.Max(RolledBackJournal, other.RolledBackJournal),
-        ClockDrift = Math.Max(ClockDrift, other.ClockDrift),
-        ClockJump = Math.Max(ClockJump, other.ClockJump),
-        LeadershipTransfer = Math.Max(LeadershipTransfer, other.LeadershipTransfer),
-        MemberChange = Math.Max(MemberChange, other.MemberChange),
-        ClonedNode = Math.Max(ClonedNode, other.ClonedNode),
-    };
+        var both = new FaultOptions();
+        foreach (var (kind, property) in Properties) property.SetValue(both, Math.Max(this[kind], other[kind]));
+        return both;
+    }
 
     private static FaultOptions Group(string name) => name switch
     {

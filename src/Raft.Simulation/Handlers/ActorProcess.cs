@@ -137,10 +137,9 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
         {
             await work().ConfigureAwait(false);
         }
-#pragma warning disable CA1031 // It ends the run.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // It ends the run.
             _world.Groups[0].Observer.Found(new Violation(
                 "no uncaught exception", "docs/design/groups.md", "faults end no work of a process", $"{Settings.NodeId}: {e}"));
         }

@@ -60,14 +60,17 @@ public sealed class LinearizabilityChecker<TState, TInput, TOutput>
     /// <exception cref="ArgumentException">An operation returned before it was invoked.</exception>
     public LinearizabilityVerdict CheckEachKey(IReadOnlyList<Operation<TInput, TOutput>> history, Func<TInput, string> keyOf)
     {
+        ArgumentNullException.ThrowIfNull(history);
+        ArgumentNullException.ThrowIfNull(keyOf);
         var explored = 0L;
         Undecided? undecided = null;
-        foreach (var part in History.SplitByKey(history, keyOf))
+        var parts = Enumerable.Range(0, history.Count).GroupBy(i => keyOf(history[i].Input));
+        foreach (var (key, positions) in parts.ToDictionary(part => part.Key, part => part.ToArray()))
         {
-            var verdict = Check(part.Operations, part.Key);
+            var verdict = Check([.. positions.Select(i => history[i])], key);
             explored += verdict.Explored;
             if (verdict is NotLinearizable found)
-                return found with { Explored = explored, Evidence = [.. found.Evidence.Select(e => part.Positions[e])] };
+                return found with { Explored = explored, Evidence = [.. found.Evidence.Select(e => positions[e])] };
             undecided ??= verdict as Undecided;
         }
 

@@ -12,7 +12,7 @@ namespace Raft.Simulation.Scenarios;
 internal sealed class ScenarioClient : Machine
 {
     private readonly Endpoint _endpoint;
-    private readonly Inbox _inbox;
+    private readonly Listener _inbox;
     private readonly Dictionary<long, Action<ClientReply>> _waiting = [];
     private long _lastId;
     private Action<object>? _onAnswer;
@@ -20,7 +20,7 @@ internal sealed class ScenarioClient : Machine
     public ScenarioClient(SimulatedGroup group)
         : base("client", group.Machines.Count, group.Number)
     {
-        _inbox = new Inbox(this, group.System);
+        _inbox = new Listener(group.System, "scenario-client", Take);
         _endpoint = group.Network.Add(this, "client", () => _inbox);
         group.Network.Connect(group.Machines.Count + 1);
         Process = new NetworkedProcess(group.World.NewProcessName(Name, out var number), number, [this], group.Network);
@@ -69,14 +69,5 @@ internal sealed class ScenarioClient : Machine
         {
             if (_waiting.Remove(reply.RequestId, out var onReply)) onReply(reply);
         }
-    }
-
-    private sealed class Inbox(ScenarioClient client, ExtendedActorSystem system) : MinimalActorRef
-    {
-        public override ActorPath Path { get; } = system.DeadLetters.Path.Root / "scenario-client";
-
-        public override IActorRefProvider Provider => system.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender) => client.Take(message);
     }
 }

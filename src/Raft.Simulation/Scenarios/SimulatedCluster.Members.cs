@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Protocol;
-using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Scenarios;
 
@@ -77,14 +76,6 @@ public sealed partial class SimulatedCluster
                 throw Failed(
                     $"{node} is expected to have the members '{voters}' and the learners '{learners}'", $"it has {members}");
         }
-    }
-
-    /// <summary>Restarts a member with settings that name the outsiders as members too.</summary>
-    internal void RestartWithAllAsMembers(string node, string settings = "")
-    {
-        Crash(node);
-        Node(node).Reconfigure(SimulatedSettings.Of(_group.Nodes.Count, settings)[Node(node).Number]);
-        Start(node);
     }
 
     private ClusterConfiguration MembersOf(string node) => _group.Observer.Cluster.MembersOf(Node(node).View);

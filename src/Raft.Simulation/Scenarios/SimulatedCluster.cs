@@ -61,7 +61,7 @@ public sealed partial class SimulatedCluster : IDisposable
     private readonly ScenarioNetwork _network;
     private readonly ScenarioClient _client;
     private readonly TraceRecorder _recorder = new();
-    private readonly HaltListener _halts;
+    private readonly Listener _halts;
     private readonly Dictionary<string, string> _halted = [];
     private bool _hasStarted;
 
@@ -90,7 +90,10 @@ public sealed partial class SimulatedCluster : IDisposable
         world.IsLoaded = false;
         _client = new ScenarioClient(_group);
         _network = new ScenarioNetwork(_group.Network);
-        _halts = new HaltListener(this);
+        _halts = new Listener(_group.System, "halts", message =>
+        {
+            if (message is NodeHalted halted) _halted[halted.Node.Value] = halted.Reason;
+        });
         _group.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
     }
 
@@ -178,18 +181,11 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <param name="title">The title of the diagram.</param>
     public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", _group, _group.Observer.Violation);
 
-    /// <summary>From now on, state machines may diverge, throw and skip commands.</summary>
-    internal FaultyStateMachines AllowFaultyStateMachines() => new(this, _group, _client);
+    internal SimulatedGroup Group => _group;
 
+    internal ScenarioClient Client => _client;
     /// <summary>Why a node last halted; null if it never did.</summary>
     internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
-
-    /// <summary>Sends a message to the supervisors of running nodes, as their own processes do.</summary>
-    internal void TellSupervisors(string nodes, object message)
-    {
-        foreach (var node in Nodes(nodes)) node.Supervisor!.Tell(message, ActorRefs.NoSender);
-        Settle();
-    }
 
     private void TellNodes(string nodes, object message)
     {
@@ -228,16 +224,4 @@ public sealed partial class SimulatedCluster : IDisposable
     private static string[] Names(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private NodeState StateOf(string node) => Node(node).View.State;
-
-    private sealed class HaltListener(SimulatedCluster cluster) : MinimalActorRef
-    {
-        public override ActorPath Path { get; } = cluster._group.System.DeadLetters.Path.Root / "halts";
-
-        public override IActorRefProvider Provider => cluster._group.System.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender)
-        {
-            if (message is NodeHalted halted) cluster._halted[halted.Node.Value] = halted.Reason;
-        }
-    }
 }

@@ -24,117 +24,58 @@ internal static class TraceJson
         using (var json = new Utf8JsonWriter(buffer, Options))
         {
             json.WriteStartObject();
-            json.WriteString("title", Text(trace.Title));
-            json.WriteString("command", Text(trace.Command));
-            json.WritePropertyName("nodes");
-            WriteNames(json, trace.Nodes);
-            json.WritePropertyName("clients");
-            WriteNames(json, trace.Clients);
-            json.WriteStartArray("events");
-            foreach (var traced in trace.Events) WriteEvent(json, traced);
-            json.WriteEndArray();
+            Property("title", trace.Title);
+            Property("command", trace.Command);
+            Property("nodes", trace.Nodes);
+            Property("clients", trace.Clients);
+            Property("events", trace.Events.Select(RowOf));
             json.WriteEndObject();
+
+            void Property(string name, object value)
+            {
+                json.WritePropertyName(name);
+                Write(json, value);
+            }
         }
 
         return Encoding.ASCII.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
     }
 
-    private static void WriteEvent(Utf8JsonWriter json, TraceEvent traced)
+    private static object?[] RowOf(TraceEvent traced) => traced switch
     {
-        json.WriteStartArray();
-        switch (traced)
+        MessageTraveled e => ["message", e.At, e.Machine, e.To, e.Kind, e.Detail, e.Arrival, Name(e.Fate)],
+        NodeChanged e =>
+        [
+            "node", e.At, e.Machine, e.Role.Name(), e.Term, e.VotedFor, e.Leader, e.CommitIndex, e.LastApplied, e.DurableIndex,
+            e.KeptUpTo, e.Appended.Select(entry => new object[] { entry.Index, entry.Term, entry.Text }),
+        ],
+        MachineUpOrDown e => ["power", e.At, e.Machine, e.IsUp, e.Why],
+        FaultLasted e => ["fault", e.At, e.Machine, e.Kind, e.Text, e.Until, e.CutLinks.SelectMany(l => new[] { l.From, l.To })],
+        Noted e => ["note", e.At, e.Machine, e.Text],
+        OperationLasted e => ["operation", e.At, e.Machine, e.Call, e.Outcome, e.Until],
+        PropertyViolated e => ["violation", e.At, e.Machine, e.Check, e.Source, e.Fact, e.Contradiction],
+        _ => throw new ArgumentException($"no way to draw a {traced.GetType().Name}", nameof(traced)),
+    };
+
+    private static void Write(Utf8JsonWriter json, object? value)
+    {
+        switch (value)
         {
-            case MessageTraveled e:
-                Begin(json, "message", e);
-                WriteTexts(json, e.To, e.Kind, e.Detail);
-                WriteTime(json, e.Arrival);
-                json.WriteStringValue(Name(e.Fate));
-                break;
-            case NodeChanged e:
-                Begin(json, "node", e);
-                WriteNode(json, e);
-                break;
-            case MachineUpOrDown e:
-                Begin(json, "power", e);
-                json.WriteBooleanValue(e.IsUp);
-                WriteTexts(json, e.Why);
-                break;
-            case FaultLasted e:
-                Begin(json, "fault", e);
-                WriteTexts(json, e.Kind, e.Text);
-                WriteTime(json, e.Until);
-                WriteNames(json, e.CutLinks.SelectMany(link => new[] { link.From, link.To }));
-                break;
-            case Noted e:
-                Begin(json, "note", e);
-                WriteTexts(json, e.Text);
-                break;
-            case OperationLasted e:
-                Begin(json, "operation", e);
-                WriteTexts(json, e.Call, e.Outcome);
-                WriteTime(json, e.Until);
-                break;
-            case PropertyViolated e:
-                Begin(json, "violation", e);
-                WriteTexts(json, e.Check, e.Source, e.Fact, e.Contradiction);
-                break;
+            case null: json.WriteNullValue(); break;
+            case string text: json.WriteStringValue(Text(text)); break;
+            case bool flag: json.WriteBooleanValue(flag); break;
+            case long number: json.WriteNumberValue(number); break;
+            case TimeSpan time: json.WriteNumberValue(time.Ticks); break;
             default:
-                throw new ArgumentException($"no way to draw a {traced.GetType().Name}", nameof(traced));
+                json.WriteStartArray();
+                foreach (var item in (IEnumerable<object?>)value) Write(json, item);
+                json.WriteEndArray();
+                break;
         }
-
-        json.WriteEndArray();
-    }
-
-    private static void Begin(Utf8JsonWriter json, string kind, TraceEvent traced)
-    {
-        json.WriteStringValue(kind);
-        json.WriteNumberValue(traced.At.Ticks);
-        json.WriteStringValue(Text(traced.Machine));
-    }
-
-    private static void WriteNode(Utf8JsonWriter json, NodeChanged node)
-    {
-        json.WriteStringValue(node.Role.Name());
-        json.WriteNumberValue(node.Term);
-        WriteTexts(json, node.VotedFor, node.Leader);
-        json.WriteNumberValue(node.CommitIndex);
-        json.WriteNumberValue(node.LastApplied);
-        json.WriteNumberValue(node.DurableIndex);
-        json.WriteNumberValue(node.KeptUpTo);
-        json.WriteStartArray();
-        foreach (var entry in node.Appended)
-        {
-            json.WriteStartArray();
-            json.WriteNumberValue(entry.Index);
-            json.WriteNumberValue(entry.Term);
-            json.WriteStringValue(Text(entry.Text));
-            json.WriteEndArray();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void WriteTexts(Utf8JsonWriter json, params ReadOnlySpan<string?> texts)
-    {
-        foreach (var text in texts) json.WriteStringValue(Text(text));
-    }
-
-    private static void WriteNames(Utf8JsonWriter json, IEnumerable<string> names)
-    {
-        json.WriteStartArray();
-        foreach (var name in names) json.WriteStringValue(Text(name));
-        json.WriteEndArray();
-    }
-
-    private static void WriteTime(Utf8JsonWriter json, TimeSpan? time)
-    {
-        if (time is { } known) json.WriteNumberValue(known.Ticks);
-        else json.WriteNullValue();
     }
 
     /// <summary>JSON can't represent half surrogates, which a command may contain.</summary>
-    private static string? Text(string? text) =>
-        text is null ? null : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+    private static string Text(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
     private static string Name(MessageFate fate) => fate switch
     {

@@ -55,9 +55,6 @@ public abstract class Workload
 
     /// <summary>Returns whether a request waits for later commands on purpose, so that its answer need not be prompt.</summary>
     internal virtual bool MayWait(Request request) => false;
-
-    /// <summary>Called before a run with the number of this workload's group, and with the workloads of all groups.</summary>
-    internal virtual void Join(int group, IReadOnlyList<Workload> all) { }
 }
 
 /// <summary>The type of a request.</summary>

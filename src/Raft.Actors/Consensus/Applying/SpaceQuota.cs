@@ -94,10 +94,9 @@ internal sealed class SpaceQuota(RaftSettings settings)
         {
             return proposal.Kind == EntryKind.Command && (Machine?.NeedsSpace(proposal.Command) ?? true);
         }
-#pragma warning disable CA1031 // The user's code may throw anything; only this command fails.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything; only this command fails.
             return true;
         }
     }

@@ -193,10 +193,9 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
             delivery = _deliver(effect, attempt.Cancellation.Token)
                 ?? throw new InvalidOperationException("The method that delivers effects returned no task.");
         }
-#pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything.
             delivery = Task.FromException(e);
         }
 

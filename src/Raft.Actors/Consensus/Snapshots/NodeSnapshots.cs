@@ -257,7 +257,7 @@ internal sealed class NodeSnapshots(
         telemetry.SnapshotEnds("save", began);
     }
 
-    /// <summary>The newest snapshot is on disk. Answers the waiting requests, and repeats those for which it is too old.</summary>
+    /// <summary>A snapshot is on disk. Answers the waiting requests, and repeats those for which it is too old.</summary>
     public void AnswerRequesters(SnapshotTaken? answer = null)
     {
         answer ??= Taken();
@@ -329,6 +329,6 @@ internal sealed class NodeSnapshots(
 
     private void Refuse(IActorRef requester, string reason) => requester.Tell(new SnapshotRefused(reason), replyAs);
 
-    /// <summary>A waiting request. If it has joined a snapshot that was under way, that one must reach the needed index.</summary>
+    /// <summary>A request. If it has joined a snapshot that was under way, that one must reach the needed index.</summary>
     private readonly record struct Waiting(IActorRef Requester, LogIndex Needed, TimeSpan Time, bool DropsEntries);
 }

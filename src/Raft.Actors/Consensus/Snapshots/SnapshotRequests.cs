@@ -64,11 +64,8 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
     /// <summary>A view keeps the store from freeing space, and an idle follower would not look at it again.</summary>
     private void ExpireBackups()
     {
-        if (snapshots.Backups.Expire(node.Now)) node.Schedule(BackupsIdle.Instance, ReadBackups.IdleTimeout);
+        if (snapshots.Backups.Expire(node.Now)) node.Schedule(new BackupsIdle(), ReadBackups.IdleTimeout);
     }
 
-    private sealed record BackupsIdle
-    {
-        public static readonly BackupsIdle Instance = new();
-    }
+    private sealed record BackupsIdle;
 }

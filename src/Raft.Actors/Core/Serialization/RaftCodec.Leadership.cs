@@ -14,53 +14,32 @@ internal static partial class RaftCodec
         LastLogTerm = m.LastLogTerm.Value,
     };
 
-    private static RequestPreVote FromProto(RequestPreVoteRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RequestPreVote(cluster, from, term, p.Attempt, new LogIndex(p.LastLogIndex), new Term(p.LastLogTerm));
-    }
+    private static RequestPreVote FromProto(RequestPreVoteRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.Attempt, new LogIndex(p.LastLogIndex), new Term(p.LastLogTerm));
 
     private static PreVoteGrantedRpc ToProto(PreVoteGranted m) => new() { Rpc = Header(m), Attempt = m.Attempt };
 
-    private static PreVoteGranted FromProto(PreVoteGrantedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new PreVoteGranted(cluster, from, term, p.Attempt);
-    }
+    private static PreVoteGranted FromProto(PreVoteGrantedRpc p, Sender s) => new(s.Cluster, s.From, s.Term, p.Attempt);
 
     private static PreVoteDeniedRpc ToProto(PreVoteDenied m) =>
         new() { Rpc = Header(m), Attempt = m.Attempt, Reason = (int)m.Reason };
 
-    private static PreVoteDenied FromProto(PreVoteDeniedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new PreVoteDenied(cluster, from, term, p.Attempt, (VoteDenial)p.Reason);
-    }
+    private static PreVoteDenied FromProto(PreVoteDeniedRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.Attempt, (VoteDenial)p.Reason);
 
     private static TimeoutNowRpc ToProto(TimeoutNow m) => new() { Rpc = Header(m) };
 
-    private static TimeoutNow FromProto(TimeoutNowRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new TimeoutNow(cluster, from, term);
-    }
+    private static TimeoutNow FromProto(TimeoutNowRpc p, Sender s) => new(s.Cluster, s.From, s.Term);
 
     private static RequestReadIndexRpc ToProto(RequestReadIndex m) => new() { Rpc = Header(m), ReadId = m.ReadId };
 
-    private static RequestReadIndex FromProto(RequestReadIndexRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RequestReadIndex(cluster, from, term, p.ReadId);
-    }
+    private static RequestReadIndex FromProto(RequestReadIndexRpc p, Sender s) => new(s.Cluster, s.From, s.Term, p.ReadId);
 
     private static ReadIndexGrantedRpc ToProto(ReadIndexGranted m) =>
         new() { Rpc = Header(m), ReadId = m.ReadId, Index = m.Index.Value };
 
-    private static ReadIndexGranted FromProto(ReadIndexGrantedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new ReadIndexGranted(cluster, from, term, p.ReadId, new LogIndex(p.Index));
-    }
+    private static ReadIndexGranted FromProto(ReadIndexGrantedRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.ReadId, new LogIndex(p.Index));
 
     private static TransferLeadershipMessage ToProto(TransferLeadership m)
     {

@@ -17,11 +17,6 @@ internal static partial class RaftCodec
         RecoveryNumber = rpc.Journal.RecoveryNumber,
     };
 
-    private static (ClusterId Cluster, NodeId From, Term Term) Header(Rpc? rpc) =>
-        rpc is null
-            ? throw new FormatException("The message has no sender.")
-            : (new ClusterId(rpc.Cluster), new NodeId(rpc.From), new Term(rpc.Term));
-
     private static RequestVoteRpc ToProto(RequestVote m) => new()
     {
         Rpc = Header(m),
@@ -30,27 +25,16 @@ internal static partial class RaftCodec
         IsTransfer = m.IsTransfer,
     };
 
-    private static RequestVote FromProto(RequestVoteRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RequestVote(cluster, from, term, new LogIndex(p.LastLogIndex), new Term(p.LastLogTerm), p.IsTransfer);
-    }
+    private static RequestVote FromProto(RequestVoteRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, new LogIndex(p.LastLogIndex), new Term(p.LastLogTerm), p.IsTransfer);
 
     private static VoteGrantedRpc ToProto(VoteGranted m) => new() { Rpc = Header(m) };
 
-    private static VoteGranted FromProto(VoteGrantedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new VoteGranted(cluster, from, term);
-    }
+    private static VoteGranted FromProto(VoteGrantedRpc p, Sender s) => new(s.Cluster, s.From, s.Term);
 
     private static VoteDeniedRpc ToProto(VoteDenied m) => new() { Rpc = Header(m), Reason = (int)m.Reason };
 
-    private static VoteDenied FromProto(VoteDeniedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new VoteDenied(cluster, from, term, (VoteDenial)p.Reason);
-    }
+    private static VoteDenied FromProto(VoteDeniedRpc p, Sender s) => new(s.Cluster, s.From, s.Term, (VoteDenial)p.Reason);
 
     private static AppendEntriesRpc ToProto(AppendEntries m) => new()
     {
@@ -71,27 +55,21 @@ internal static partial class RaftCodec
     private static Trace ToProto(EntryTrace trace) =>
         new() { Index = trace.Index.Value, Parent = trace.Parent.Value };
 
-    private static AppendEntries FromProto(AppendEntriesRpc p)
+    private static AppendEntries FromProto(AppendEntriesRpc p, Sender s) => new(
+        s.Cluster, s.From, s.Term,
+        new LogIndex(p.PreviousIndex),
+        new Term(p.PreviousTerm),
+        EntriesCodec.Decode(p.Entries),
+        new LogIndex(p.LeaderCommit),
+        p.Round)
     {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new AppendEntries(
-            cluster,
-            from,
-            term,
-            new LogIndex(p.PreviousIndex),
-            new Term(p.PreviousTerm),
-            EntriesCodec.Decode(p.Entries),
-            new LogIndex(p.LeaderCommit),
-            p.Round)
-        {
-            Traces = Map(p.Traces, trace => new EntryTrace(new LogIndex(trace.Index), new TraceParent(trace.Parent))),
-            Head = FromProto(p.Head),
-            HasChangedMembers = p.HasChangedMembers,
-            Comparison = ComparisonCodec.FromProto(p.Comparison),
-            MembersVersion = p.MembersVersion,
-            HibernationEpoch = p.HibernationEpoch,
-        };
-    }
+        Traces = Map(p.Traces, trace => new EntryTrace(new LogIndex(trace.Index), new TraceParent(trace.Parent))),
+        Head = FromProto(p.Head),
+        HasChangedMembers = p.HasChangedMembers,
+        Comparison = ComparisonCodec.FromProto(p.Comparison),
+        MembersVersion = p.MembersVersion,
+        HibernationEpoch = p.HibernationEpoch,
+    };
 
     private static AppendAcceptedRpc ToProto(AppendAccepted m) => new()
     {
@@ -109,12 +87,11 @@ internal static partial class RaftCodec
         HibernationEpoch = m.HibernationEpoch,
     };
 
-    private static AppendAccepted FromProto(AppendAcceptedRpc p)
+    private static AppendAccepted FromProto(AppendAcceptedRpc p, Sender s)
     {
-        var (cluster, from, term) = Header(p.Rpc);
         var flags = (p.ReadsDecisions ? Features.Decisions : Features.None) | (p.ReadsMoves ? Features.Moves : Features.None);
         return new AppendAccepted(
-            cluster, from, term, new LogIndex(p.MatchIndex), p.Round, (LeadershipPreference)p.Preference)
+            s.Cluster, s.From, s.Term, new LogIndex(p.MatchIndex), p.Round, (LeadershipPreference)p.Preference)
         {
             Features = p.ReadsMembers ? new FeatureSet(flags, p.MachineVersion) : null,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
@@ -137,26 +114,16 @@ internal static partial class RaftCodec
         return proto;
     }
 
-    private static AppendRejected FromProto(AppendRejectedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new AppendRejected(
-            cluster,
-            from,
-            term,
-            new LogIndex(p.RejectedIndex),
-            p.HasConflictTerm ? new Term(p.ConflictTerm) : null,
-            new LogIndex(p.ConflictIndex),
-            p.Round);
-    }
+    private static AppendRejected FromProto(AppendRejectedRpc p, Sender s) => new(
+        s.Cluster, s.From, s.Term,
+        new LogIndex(p.RejectedIndex),
+        p.HasConflictTerm ? new Term(p.ConflictTerm) : null,
+        new LogIndex(p.ConflictIndex),
+        p.Round);
 
     private static AppendOutdatedRpc ToProto(AppendOutdated m) => new() { Rpc = Header(m) };
 
-    private static AppendOutdated FromProto(AppendOutdatedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new AppendOutdated(cluster, from, term);
-    }
+    private static AppendOutdated FromProto(AppendOutdatedRpc p, Sender s) => new(s.Cluster, s.From, s.Term);
 
     private static RpcRefusedRpc ToProto(RpcRefused m) => new()
     {
@@ -167,14 +134,22 @@ internal static partial class RaftCodec
         HasSeveralVoters = m.HasSeveralVoters,
     };
 
-    private static RpcRefused FromProto(RpcRefusedRpc p)
+    private static RpcRefused FromProto(RpcRefusedRpc p, Sender s) => new(s.Cluster, s.From, s.Term, p.Reason)
     {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RpcRefused(cluster, from, term, p.Reason)
-        {
-            IsRemoved = p.IsRemoved,
-            IsAlone = p.IsAlone,
-            HasSeveralVoters = p.HasSeveralVoters,
-        };
+        IsRemoved = p.IsRemoved,
+        IsAlone = p.IsAlone,
+        HasSeveralVoters = p.HasSeveralVoters,
+    };
+
+    /// <summary>The header of an RPC that has arrived.</summary>
+    private readonly struct Sender(Rpc? rpc)
+    {
+        public ClusterId Cluster => new(Known.Cluster);
+
+        public NodeId From => new(Known.From);
+
+        public Term Term => new(Known.Term);
+
+        private Rpc Known => rpc ?? throw new FormatException("The message has no sender.");
     }
 }

@@ -19,11 +19,8 @@ internal static partial class RaftCodec
     private static JournalForgotRpc ToProto(JournalForgot m) =>
         new() { Rpc = Header(m), Journal = m.Number, Position = m.Position };
 
-    private static JournalForgot FromProto(JournalForgotRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new JournalForgot(cluster, from, term, p.Journal, p.Position);
-    }
+    private static JournalForgot FromProto(JournalForgotRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.Journal, p.Position);
 
     private static ReadmissionSoughtEvent ToProto(ReadmissionSought e) =>
         new() { Formed = ToProto(e.Formed), Self = ToProto(e.Self) };

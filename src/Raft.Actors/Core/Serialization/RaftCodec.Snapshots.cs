@@ -62,12 +62,11 @@ internal static partial class RaftCodec
         Signature = ToProto(m.Signature),
     };
 
-    private static InstallSnapshot FromProto(InstallSnapshotRpc p)
+    private static InstallSnapshot FromProto(InstallSnapshotRpc p, Sender s)
     {
-        var (cluster, from, term) = Header(p.Rpc);
         var length = p.Members is null ? p.Length : p.LengthWithMembers;
         return new InstallSnapshot(
-            cluster, from, term, FromProto(p.Last), length, p.Offset, p.Data.Memory, p.Part, p.Round)
+            s.Cluster, s.From, s.Term, FromProto(p.Last), length, p.Offset, p.Data.Memory, p.Part, p.Round)
         {
             Incarnations = Map(p.Incarnations, Incarnation),
             Members = FromProto(p.Members),
@@ -80,11 +79,8 @@ internal static partial class RaftCodec
     private static SnapshotReceivedRpc ToProto(SnapshotReceived m) =>
         new() { Rpc = Header(m), Index = m.Index.Value, Offset = m.Offset, Part = m.Part, Round = m.Round };
 
-    private static SnapshotReceived FromProto(SnapshotReceivedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new SnapshotReceived(cluster, from, term, new LogIndex(p.Index), p.Offset, p.Part, p.Round);
-    }
+    private static SnapshotReceived FromProto(SnapshotReceivedRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, new LogIndex(p.Index), p.Offset, p.Part, p.Round);
 
     private static RequestStateRpc ToProto(RequestState m) => new()
     {
@@ -95,35 +91,29 @@ internal static partial class RaftCodec
         Ahead = m.Ahead is { } ahead ? ToProto(ahead) : null,
     };
 
-    private static RequestState FromProto(RequestStateRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RequestState(cluster, from, term, FromProto(p.Start), FromProto(p.Committed), new LogIndex(p.Needed))
+    private static RequestState FromProto(RequestStateRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, FromProto(p.Start), FromProto(p.Committed), new LogIndex(p.Needed))
         {
             Ahead = p.Ahead is null ? null : FromProto(p.Ahead),
         };
-    }
 
     private static RequestCommittedRpc ToProto(RequestCommitted m) => new() { Rpc = Header(m), After = m.After.Value };
 
-    private static RequestCommitted FromProto(RequestCommittedRpc p)
-    {
-        var (cluster, from, term) = Header(p.Rpc);
-        return new RequestCommitted(cluster, from, term, new LogIndex(p.After));
-    }
+    private static RequestCommitted FromProto(RequestCommittedRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, new LogIndex(p.After));
 
     private static EntriesLentRpc ToProto(EntriesLent m) => new() { Rpc = Header(m), Append = ToProto(m.Append) };
 
     private static EntriesLent FromProto(EntriesLentRpc p) =>
-        new(FromProto(p.Append ?? throw new FormatException("The entries are missing.")) with
+        new(FromProto(p.Append ?? throw new FormatException("The entries are missing."), new Sender(p.Append.Rpc)) with
         {
             Journal = Journal(p.Append.Rpc),
         });
 
     private static StateLentRpc ToProto(StateLent m) => new() { Rpc = Header(m), Part = ToProto(m.Part) };
 
-    private static StateLent FromProto(StateLentRpc p) =>
-        new(Header(p.Rpc).Term, FromProto(p.Part ?? throw new FormatException("The part is missing.")) with
+    private static StateLent FromProto(StateLentRpc p, Sender s) =>
+        new(s.Term, FromProto(p.Part ?? throw new FormatException("The part is missing."), new Sender(p.Part.Rpc)) with
         {
             Journal = Journal(p.Part.Rpc),
         });

@@ -37,7 +37,7 @@ internal static partial class RaftCodec
         Format.OfRpc<SnapshotReceived, SnapshotReceivedRpc>("SV", ToProto, SnapshotReceivedRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<RequestState, RequestStateRpc>("BS", ToProto, RequestStateRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<RequestCommitted, RequestCommittedRpc>("BC", ToProto, RequestCommittedRpc.Parser, FromProto, p => p.Rpc),
-        Format.OfRpc<EntriesLent, EntriesLentRpc>("BE", ToProto, EntriesLentRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<EntriesLent, EntriesLentRpc>("BE", ToProto, EntriesLentRpc.Parser, (p, _) => FromProto(p), p => p.Rpc),
         Format.OfRpc<StateLent, StateLentRpc>("BL", ToProto, StateLentRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<RpcRefused, RpcRefusedRpc>("RR", ToProto, RpcRefusedRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<JournalForgot, JournalForgotRpc>("JF", ToProto, JournalForgotRpc.Parser, FromProto, p => p.Rpc),
@@ -190,7 +190,7 @@ internal static partial class RaftCodec
             string manifest,
             Func<TMessage, TProto> toProto,
             MessageParser<TProto> parser,
-            Func<TProto, TMessage> fromProto,
+            Func<TProto, Sender, TMessage> fromProto,
             Func<TProto, Rpc?> headerOf)
             where TMessage : RaftRpc
             where TProto : class, IMessage<TProto> =>
@@ -199,7 +199,7 @@ internal static partial class RaftCodec
                 toProto,
                 parser,
                 proto => Journal(headerOf(proto)) is var journal && journal == default
-                    ? fromProto(proto)
-                    : fromProto(proto) with { Journal = journal });
+                    ? fromProto(proto, new Sender(headerOf(proto)))
+                    : fromProto(proto, new Sender(headerOf(proto))) with { Journal = journal });
     }
 }

@@ -17,7 +17,7 @@ internal sealed partial class RaftClientActor
     private readonly HashSet<ActorPath> _others = [];
     private readonly SearchBudget _budget = SearchBudget.Of(Context.System);
     private TimeSpan? _searchedAt;
-    private ClusterId? _followed;
+    private ClusterId? _followed = cluster.Id;
     private IActorRef? _leader;
     private Term _leaderTerm = Term.Zero;
     private TimeSpan _heardAt;

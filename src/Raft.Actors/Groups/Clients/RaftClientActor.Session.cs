@@ -8,7 +8,7 @@ namespace Raft.Actors.Clients;
 /// </summary>
 internal sealed partial class RaftClientActor
 {
-    private readonly RestingSessions _resting;
+    private readonly RestingSessions _resting = new(settings);
     private ClientSession? _session;
     private ClientRequest? _opening;
 

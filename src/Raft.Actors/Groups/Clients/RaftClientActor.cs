@@ -11,46 +11,34 @@ namespace Raft.Actors.Clients;
 /// requests: commands have a session, so the group applies each once. <c>RaftClientActor.Leader.cs</c> finds the leader,
 /// <c>RaftClientActor.Session.cs</c> opens the session.
 /// </summary>
-internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
+/// <param name="contacts">Returns the nodes to contact first, the nearest one first; called each time.</param>
+/// <param name="resolve">Resolves an actor path that a node named.</param>
+/// <param name="settings">Timeouts and limits.</param>
+/// <param name="kind">Where the contacts come from.</param>
+/// <param name="cluster">The process's cluster, which the client learns if it is not known yet.</param>
+/// <param name="via">Returns the reference by which requests reach a node; null for the node's own.</param>
+internal sealed partial class RaftClientActor(
+    Func<IReadOnlyList<IActorRef>> contacts,
+    Func<string, IActorRef> resolve,
+    ClientSettings settings,
+    ContactKind kind,
+    OwnCluster cluster,
+    Func<IActorRef, IActorRef>? via) : UntypedActor, IWithTimers
 {
-    private readonly Func<IReadOnlyList<IActorRef>> _contacts;
-    private readonly Func<string, IActorRef> _resolve;
-    private readonly ClientSettings _settings;
-    private readonly ContactKind _kind;
-    private readonly OwnCluster _cluster;
-    private readonly ClusterSearch _search;
+    private readonly Func<IReadOnlyList<IActorRef>> _contacts = contacts;
+    private readonly Func<string, IActorRef> _resolve = resolve;
+    private readonly ClientSettings _settings = settings;
+    private readonly ContactKind _kind = kind;
+    private readonly OwnCluster _cluster = cluster;
+    private readonly ClusterSearch _search = new(cluster, kind);
     private readonly Dictionary<long, ClientRequest> _pending = [];
     private readonly List<ClientRequest> _paused = [];
-    private readonly RequestBatches _batches;
+    private readonly RequestBatches _batches = new(settings, cluster, via);
     private List<ClientRequest> _outbox = [];
     private List<ClientRequest> _leaving = [];
     private long _lastId;
     private int _waiting;
     private bool _sendIsDue;
-
-    /// <param name="contacts">Returns the nodes to contact first, the nearest one first; called each time.</param>
-    /// <param name="resolve">Resolves an actor path that a node named.</param>
-    /// <param name="settings">Timeouts and limits.</param>
-    /// <param name="kind">Where the contacts come from.</param>
-    /// <param name="cluster">The process's cluster, which the client learns if it is not known yet.</param>
-    /// <param name="via">Returns the reference by which requests reach a node; null for the node's own.</param>
-    public RaftClientActor(
-        Func<IReadOnlyList<IActorRef>> contacts,
-        Func<string, IActorRef> resolve,
-        ClientSettings settings,
-        ContactKind kind,
-        OwnCluster cluster,
-        Func<IActorRef, IActorRef>? via)
-    {
-        _contacts = contacts;
-        _resolve = resolve;
-        _settings = settings;
-        _kind = kind;
-        (_cluster, _followed) = (cluster, cluster.Id);
-        _search = new ClusterSearch(cluster, kind);
-        _batches = new RequestBatches(settings, cluster, via);
-        _resting = new RestingSessions(settings);
-    }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;

@@ -8,7 +8,13 @@ namespace Raft.Actors.Monitoring;
 /// Receives what nodes publish, polls the nodes once a second, and updates <see cref="RaftMonitor"/>. Polling covers nodes that
 /// DistributedPubSub does not reach: while one node is unreachable, Akka.Cluster does not admit a restarted process.
 /// </summary>
-internal sealed class MonitoringHub : ReceiveActor, IWithTimers
+/// <param name="mediator">Delivers what nodes publish; nobody without DistributedPubSub.</param>
+/// <param name="monitor">The monitor to update.</param>
+/// <param name="group">The group.</param>
+/// <param name="pollAll">Requests the status of all nodes.</param>
+internal sealed class MonitoringHub(
+    IActorRef mediator, RaftMonitor monitor, GroupId group, Func<TimeSpan, Task<IReadOnlyList<NodeView>>> pollAll)
+    : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -20,11 +26,6 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
     /// </summary>
     public const int MaxUnpolled = 64;
 
-    private readonly IActorRef _mediator;
-    private readonly RaftMonitor _monitor;
-    private readonly GroupId _group;
-    private readonly Func<TimeSpan, Task<IReadOnlyList<NodeView>>> _pollAll;
-
     /// <summary>When each node last published something since the last poll; at most <see cref="MaxUnpolled"/> nodes.</summary>
     private readonly Dictionary<NodeId, TimeSpan> _publishedAt = [];
 
@@ -34,51 +35,45 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
     private TimeSpan _sampled = Clock;
     private bool _isPolling;
 
-    /// <param name="mediator">Delivers what nodes publish; nobody without DistributedPubSub.</param>
-    /// <param name="monitor">The monitor to update.</param>
-    /// <param name="group">The group.</param>
-    /// <param name="pollAll">Requests the status of all nodes.</param>
-    public MonitoringHub(
-        IActorRef mediator, RaftMonitor monitor, GroupId group, Func<TimeSpan, Task<IReadOnlyList<NodeView>>> pollAll)
-    {
-        _mediator = mediator;
-        _monitor = monitor;
-        _group = group;
-        _pollAll = pollAll;
-        Receive<NodeStatus>(status => OnPublished(status.NodeId, status, down: null));
-        Receive<NodeDown>(down => OnPublished(down.NodeId, status: null, down));
-        Receive<LeaderActivity>(OnActivity);
-        Receive<Polled>(OnPolled);
-        Receive<Tick>(_ => OnTick());
-        Receive<Watched>(_ => RequestPublishing());
-        Receive<PollWanted>(wanted =>
-        {
-            _waiting.Add(wanted);
-            Poll();
-        });
-        Receive<SubscribeAck>(_ => { });
-    }
-
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Clock => Context.System.Scheduler.MonotonicClock;
 
     private static DateTimeOffset Time => Context.System.Scheduler.Now;
 
-    protected override void PreStart()
+    protected override void OnReceive(object message)
     {
-        _mediator.Tell(new Subscribe(MonitoringTopics.Nodes(_group), Self));
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TimeSpan.Zero, Interval);
+        switch (message)
+        {
+            case NodeStatus status: OnPublished(status.NodeId, status, down: null); break;
+            case NodeDown down: OnPublished(down.NodeId, status: null, down); break;
+            case LeaderActivity activity: OnActivity(activity); break;
+            case Polled polled: OnPolled(polled); break;
+            case Tick: OnTick(); break;
+            case Watched: RequestPublishing(); break;
+            case PollWanted wanted:
+                _waiting.Add(wanted);
+                Poll();
+                break;
+            case SubscribeAck: break;
+            default: Unhandled(message); break;
+        }
     }
 
-    protected override void PostStop() => _monitor.End();
+    protected override void PreStart()
+    {
+        mediator.Tell(new Subscribe(MonitoringTopics.Nodes(group), Self));
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
+    }
+
+    protected override void PostStop() => monitor.End();
 
     private void OnPublished(NodeId node, NodeStatus? status, NodeDown? down)
     {
         if (_publishedAt.Count >= MaxUnpolled && !_publishedAt.ContainsKey(node)) return;
         var at = Time;
         _publishedAt[node] = Clock;
-        _monitor.Change(state => state.PutPublished(node, status, down, at));
+        monitor.Change(state => state.PutPublished(node, status, down, at));
     }
 
     /// <summary>Ignores a leader of an older term, which was replaced and does not know it yet.</summary>
@@ -92,7 +87,7 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
     private void Add(ActivitySample sample)
     {
         _sampled = Clock;
-        _monitor.Change(state => state.Add(sample));
+        monitor.Change(state => state.Add(sample));
     }
 
     private void OnTick()
@@ -108,12 +103,12 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
         _isPolling = true;
         var begun = new Polled(Clock, Views: [], Wanted: [.. _waiting]);
         _waiting.Clear();
-        _pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
+        pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
     }
 
     private void RequestPublishing() =>
-        _mediator.Tell(new Publish(
-            MonitoringTopics.Wanted, new MonitoringRequested(_monitor.Readers.Count > 0) { Group = _group }));
+        mediator.Tell(new Publish(
+            MonitoringTopics.Wanted, new MonitoringRequested(monitor.Readers.Count > 0) { Group = group }));
 
     /// <summary>What a node has published since the poll began is newer than its answer, or than its silence.</summary>
     private void OnPolled(Polled polled)
@@ -125,10 +120,10 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
             .ToArray();
         var published = _publishedAt.Where(h => h.Value >= polled.Since).Select(h => h.Key);
         var known = polled.Views.Select(s => s.Node.NodeId).Concat(published).ToHashSet();
-        _monitor.Change(state => news.SelectMany(s => state.Put(s, at)).ToArray());
-        _monitor.Change(state => state.Keep(known));
+        monitor.Change(state => news.SelectMany(s => state.Put(s, at)).ToArray());
+        monitor.Change(state => state.Keep(known));
         foreach (var (node, _) in _publishedAt.Where(h => h.Value < polled.Since).ToArray()) _publishedAt.Remove(node);
-        _monitor.OnPolled();
+        monitor.OnPolled();
         foreach (var wanted in polled.Wanted) wanted.Done.TrySetResult();
         if (_waiting.Count > 0) Poll();
     }
@@ -142,10 +137,7 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
         public static readonly Watched Instance = new();
     }
 
-    private sealed class Tick : INoSerializationVerificationNeeded
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : INoSerializationVerificationNeeded;
 
     private sealed record Polled(TimeSpan Since, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
         : INoSerializationVerificationNeeded;

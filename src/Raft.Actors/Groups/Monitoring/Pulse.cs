@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Monitoring;
 
@@ -28,25 +29,14 @@ internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
     /// <returns>Why the actor is dead, as a sentence; null if it is alive or that is not certain yet.</returns>
     public async Task<string?> WhyDeadAsync(TimeSpan now)
     {
-        await WaitAsync(Ping(now)).ConfigureAwait(false);
+        // After a timeout, the answer may still arrive.
+        await Ping(now).WaitAsync(Wait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_changes)
         {
             if (_hasStopped) return $"{name} has stopped.";
             return _silentSince is { } since && now - since >= Timeout
                 ? $"{name} has not answered for {(now - since).TotalSeconds:F0} s."
                 : null;
-        }
-    }
-
-    private static async Task WaitAsync(Task answer)
-    {
-        try
-        {
-            await answer.WaitAsync(Wait).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            // The answer may still arrive.
         }
     }
 
@@ -63,14 +53,8 @@ internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
 
     private async Task PingAsync()
     {
-        try
-        {
-            var identity = await actor.Ask<ActorIdentity>(new Identify(null), 2 * Timeout).ConfigureAwait(false);
-            lock (_changes) (_silentSince, _hasStopped) = (null, identity.Subject is null && !mayBeAbsent);
-        }
-        catch (AskTimeoutException)
-        {
-            // The actor stays silent.
-        }
+        var identity = await actor.TryAskAsync<ActorIdentity>(new Identify(null), 2 * Timeout).ConfigureAwait(false);
+        if (identity is null) return;
+        lock (_changes) (_silentSince, _hasStopped) = (null, identity.Subject is null && !mayBeAbsent);
     }
 }

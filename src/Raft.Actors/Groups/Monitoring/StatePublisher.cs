@@ -10,7 +10,13 @@ namespace Raft.Actors.Monitoring;
 /// Publishes the state of a node: at once when its role, term or leader changes, and ten times a second while somebody watches
 /// and its indexes move. It learns everything from messages, so the node does not depend on it.
 /// </summary>
-internal sealed class StatePublisher : ReceiveActor, IWithTimers, IDisposable
+/// <param name="mediator">The DistributedPubSub mediator.</param>
+/// <param name="node">The node actor.</param>
+/// <param name="self">The node's name.</param>
+/// <param name="group">The node's group.</param>
+/// <param name="telemetry">The node's Meter.</param>
+internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId self, GroupId group, Meter telemetry)
+    : UntypedActor, IWithTimers, IDisposable
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ActivityInterval = TimeSpan.FromSeconds(1);
@@ -18,46 +24,34 @@ internal sealed class StatePublisher : ReceiveActor, IWithTimers, IDisposable
     /// <summary>How long a request of a monitor is valid. Monitors repeat it once a second.</summary>
     private static readonly TimeSpan Interest = TimeSpan.FromSeconds(4);
 
-    private readonly IActorRef _mediator;
-    private readonly IActorRef _node;
-    private readonly NodeId _self;
-    private readonly GroupId _group;
-    private readonly Meter _telemetry;
     private CommitMeter? _meter;
     private object? _published;
     private TimeSpan _wantedUntil;
     private TimeSpan _watchedUntil;
 
-    /// <param name="mediator">The DistributedPubSub mediator.</param>
-    /// <param name="node">The node actor.</param>
-    /// <param name="self">The node's name.</param>
-    /// <param name="group">The node's group.</param>
-    /// <param name="telemetry">The node's Meter.</param>
-    public StatePublisher(IActorRef mediator, IActorRef node, NodeId self, GroupId group, Meter telemetry)
-    {
-        _mediator = mediator;
-        _telemetry = telemetry;
-        _node = node;
-        _self = self;
-        _group = group;
-        Receive<RoleChanged>(_ => Look());
-        Receive<NodeHalted>(_ => Look());
-        Receive<NodeStatus>(status => OnStatus(status, isNew: !TransitionDetector.AreSame(_published as NodeStatus, status)));
-        Receive<NodeDown>(down => OnStatus(down, isNew: !down.Equals(_published)));
-        Receive<MonitoringRequested>(OnWanted);
-        Receive<LookDue>(_ => OnLookDue());
-        Receive<ActivityDue>(_ => OnActivityDue());
-    }
-
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Clock => Context.System.Scheduler.MonotonicClock;
 
-    protected override void PreStart() => _node.Tell(ListenToRole.Instance);
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case RoleChanged or NodeHalted: Look(); break;
+            case NodeStatus now: OnStatus(now, isNew: !TransitionDetector.AreSame(_published as NodeStatus, now)); break;
+            case NodeDown down: OnStatus(down, isNew: !down.Equals(_published)); break;
+            case MonitoringRequested wanted: OnWanted(wanted); break;
+            case LookDue: OnLookDue(); break;
+            case ActivityDue: OnActivityDue(); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    protected override void PreStart() => node.Tell(ListenToRole.Instance);
 
     public void Dispose() => _meter?.Dispose();
 
-    private void Look() => _node.Tell(GetStatus.Instance);
+    private void Look() => node.Tell(GetStatus.Instance);
 
     private void OnStatus(object status, bool isNew)
     {
@@ -65,17 +59,17 @@ internal sealed class StatePublisher : ReceiveActor, IWithTimers, IDisposable
         if (isNew) Publish(status);
     }
 
-    private void Publish(object news) => _mediator.Tell(new Publish(MonitoringTopics.Nodes(_group), news));
+    private void Publish(object news) => mediator.Tell(new Publish(MonitoringTopics.Nodes(group), news));
 
     private void OnWanted(MonitoringRequested wanted)
     {
         _wantedUntil = Clock + Interest;
         if (wanted.IsWatched) _watchedUntil = _wantedUntil;
         if (wanted.IsWatched && !Timers.IsTimerActive(nameof(LookDue)))
-            Timers.StartPeriodicTimer(nameof(LookDue), LookDue.Instance, TimeSpan.Zero, LookInterval);
+            Timers.StartPeriodicTimer(nameof(LookDue), new LookDue(), TimeSpan.Zero, LookInterval);
         if (_meter is not null) return;
-        _meter = new CommitMeter(_telemetry);
-        Timers.StartPeriodicTimer(nameof(ActivityDue), ActivityDue.Instance, TimeSpan.Zero, ActivityInterval);
+        _meter = new CommitMeter(telemetry);
+        Timers.StartPeriodicTimer(nameof(ActivityDue), new ActivityDue(), TimeSpan.Zero, ActivityInterval);
         Look();
     }
 
@@ -95,17 +89,11 @@ internal sealed class StatePublisher : ReceiveActor, IWithTimers, IDisposable
         }
         else if (_meter?.Drain(Clock) is { } activity && _published is NodeStatus { Role: RaftRole.Leader } leader)
         {
-            Publish(new LeaderActivity(_self, leader.Term, activity.PerSecond, activity.P50, activity.P99));
+            Publish(new LeaderActivity(self, leader.Term, activity.PerSecond, activity.P50, activity.P99));
         }
     }
 
-    private sealed class LookDue : INoSerializationVerificationNeeded
-    {
-        public static readonly LookDue Instance = new();
-    }
+    private sealed record LookDue : INoSerializationVerificationNeeded;
 
-    private sealed class ActivityDue : INoSerializationVerificationNeeded
-    {
-        public static readonly ActivityDue Instance = new();
-    }
+    private sealed record ActivityDue : INoSerializationVerificationNeeded;
 }

@@ -13,28 +13,21 @@ namespace Raft.Actors.Catalog;
 /// event to remember its number, so the last one that is deleted is an event without data. The journal of a replica that has
 /// moved away may be used again, so it keeps the start of a new incarnation.
 /// </summary>
-internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
+/// <param name="persistenceId">The name of the journal. The group's node must have stopped.</param>
+/// <param name="ended">Completes when nothing is left, or fails.</param>
+/// <param name="newStart">The event that remains; null for none.</param>
+internal sealed class JournalDeletion(string persistenceId, TaskCompletionSource ended, JournalBegun? newStart = null)
+    : JournalOnlyActor, IWithTimers
 {
     /// <summary>Events deleted at once. Some may have a part of a snapshot and thus be large.</summary>
     private const int BatchSize = ReplacedEvents.BatchSize / 4;
 
-    private readonly TaskCompletionSource _ended;
-    private readonly JournalBegun? _newStart;
     private long _first;
     private long _deletedTo;
     private bool _isLastWritten;
 
-    /// <param name="persistenceId">The name of the journal. The group's node must have stopped.</param>
-    /// <param name="ended">Completes when nothing is left, or fails.</param>
-    /// <param name="newStart">The event that remains; null for none.</param>
-    public JournalDeletion(string persistenceId, TaskCompletionSource ended, JournalBegun? newStart = null)
-    {
-        PersistenceId = persistenceId;
-        (_ended, _newStart) = (ended, newStart);
-    }
-
     /// <inheritdoc/>
-    public override string PersistenceId { get; }
+    public override string PersistenceId => persistenceId;
 
     /// <summary>Reads only the first event that is left.</summary>
     public override Recovery Recovery => new(SnapshotSelectionCriteria.None, long.MaxValue, replayMax: 1);
@@ -47,7 +40,7 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     {
         if (message is not RecoveryCompleted) _first = _first == 0 ? LastSequenceNr : _first;
         else if (_first == 0) End();
-        else Self.Tell(Next.Instance);
+        else Self.Tell(new Next());
     }
 
     /// <inheritdoc/>
@@ -57,7 +50,7 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
         {
             case DeleteMessagesSuccess when _isLastWritten: End(); break;
             case DeleteMessagesSuccess when _deletedTo == LastSequenceNr - 1: DeleteLast(); break;
-            case DeleteMessagesSuccess: Timers.StartSingleTimer(Next.Instance, Next.Instance, ReplacedEvents.Pause); break;
+            case DeleteMessagesSuccess: Timers.StartSingleTimer(new Next(), new Next(), ReplacedEvents.Pause); break;
             case DeleteMessagesFailure failure: Fail(failure.Cause); break;
             case Next: DeleteFrom(Math.Max(_first, _deletedTo + 1)); break;
             default: Unhandled(message); break;
@@ -79,10 +72,10 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     }
 
     /// <summary>This write comes last, because a full disk has no room for it before.</summary>
-    private void DeleteLast() => Persist<RaftEvent>(_newStart ?? (RaftEvent)new LogTruncated(new LogIndex(1)), _ =>
+    private void DeleteLast() => Persist<RaftEvent>(newStart ?? (RaftEvent)new LogTruncated(new LogIndex(1)), _ =>
     {
         _isLastWritten = true;
-        DeleteMessages(_newStart is null ? LastSequenceNr : LastSequenceNr - 1);
+        DeleteMessages(newStart is null ? LastSequenceNr : LastSequenceNr - 1);
     });
 
     /// <inheritdoc/>
@@ -90,18 +83,15 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 
     private void End()
     {
-        _ended.TrySetResult();
+        ended.TrySetResult();
         Context.Stop(Self);
     }
 
     private void Fail(Exception? cause)
     {
-        if (_ended.TrySetException(new InvalidOperationException($"The journal {PersistenceId} could not be deleted.", cause)))
+        if (ended.TrySetException(new InvalidOperationException($"The journal {PersistenceId} could not be deleted.", cause)))
             Context.Stop(Self);
     }
 
-    private sealed record Next
-    {
-        public static readonly Next Instance = new();
-    }
+    private sealed record Next;
 }

@@ -8,26 +8,18 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Hosting;
 
 /// <summary>The groups of which every process has a replica because the program names them. Thread-safe.</summary>
-internal sealed class FixedGroups : IGroupSource
+/// <param name="system">The ActorSystem.</param>
+/// <param name="groups">The groups that the service has in any case.</param>
+/// <param name="optional">Those that it may have.</param>
+/// <param name="start">Starts this process's replica of a group.</param>
+internal sealed class FixedGroups(
+    ActorSystem system, IEnumerable<NamedGroup> groups, OptionalGroups optional, Func<NamedGroup, StartedGroup> start)
+    : IGroupSource
 {
-    private readonly ActorSystem _system;
-    private readonly OptionalGroups _optional;
-    private readonly Func<NamedGroup, StartedGroup> _start;
     private readonly Lock _adding = new();
 
     // Optional groups are added to a copy, so readers need no lock.
-    private volatile Dictionary<string, Lazy<StartedGroup>> _groups;
-
-    /// <param name="system">The ActorSystem.</param>
-    /// <param name="groups">The groups that the service has in any case.</param>
-    /// <param name="optional">Those that it may have.</param>
-    /// <param name="start">Starts this process's replica of a group.</param>
-    public FixedGroups(
-        ActorSystem system, IEnumerable<NamedGroup> groups, OptionalGroups optional, Func<NamedGroup, StartedGroup> start)
-    {
-        (_system, _optional, _start) = (system, optional, start);
-        _groups = Unstarted(groups);
-    }
+    private volatile Dictionary<string, Lazy<StartedGroup>> _groups = Unstarted(groups, start);
 
     public IReadOnlyCollection<string> Names => _groups.Keys;
 
@@ -53,7 +45,7 @@ internal sealed class FixedGroups : IGroupSource
             new GroupId(group.Key),
             await group.Value.Value.Group.GetClusterAsync(timeout, cancellationToken).ConfigureAwait(false)));
 
-    public ISetHost Host(NamedSet set) => set.HostOn(_system, new FixedSet(set.Name, this));
+    public ISetHost Host(NamedSet set) => set.HostOn(system, new FixedSet(set.Name, this));
 
     public async Task CompleteAsync(NamedSet set, ISetHost host, CancellationToken cancellationToken)
     {
@@ -65,7 +57,8 @@ internal sealed class FixedGroups : IGroupSource
     {
         lock (_adding)
         {
-            var added = Unstarted(_optional.All.Where(group => group.Set!.Name == set && !_groups.ContainsKey(group.Id.Value)));
+            var added = Unstarted(
+                optional.All.Where(group => group.Set!.Name == set && !_groups.ContainsKey(group.Id.Value)), start);
             if (added.Count > 0) _groups = new(_groups.Concat(added));
         }
     }
@@ -82,6 +75,7 @@ internal sealed class FixedGroups : IGroupSource
     private static InvalidOperationException NoCatalog() =>
         new("Groups can't be created at run time: call WithRaftGroups to add a system group.");
 
-    private Dictionary<string, Lazy<StartedGroup>> Unstarted(IEnumerable<NamedGroup> groups) =>
-        groups.ToDictionary(group => group.Id.Value, group => new Lazy<StartedGroup>(() => _start(group)));
+    private static Dictionary<string, Lazy<StartedGroup>> Unstarted(
+        IEnumerable<NamedGroup> groups, Func<NamedGroup, StartedGroup> start) =>
+        groups.ToDictionary(group => group.Id.Value, group => new Lazy<StartedGroup>(() => start(group)));
 }

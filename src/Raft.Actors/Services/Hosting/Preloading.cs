@@ -37,10 +37,9 @@ internal static class Preloading
         {
             foreach (var step in steps) step();
         }
-#pragma warning disable CA1031 // Whatever it is, it must not end the process from here.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // Whatever it is, it must not end the process from here.
             // The remaining steps only save time.
         }
     }

@@ -6,17 +6,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Hosting;
 
 /// <summary>Exposes the <see cref="RaftHealth"/> of a group as a health check of Akka.Hosting.</summary>
-internal sealed class RaftHealthCheck : IAkkaHealthCheck
+internal sealed class RaftHealthCheck(
+    GroupId id, Func<RaftGroups, ServedGroup, CancellationToken, Task<HealthCheckResult>> look) : IAkkaHealthCheck
 {
-    private readonly GroupId _group;
-    private readonly Func<RaftGroups, ServedGroup, CancellationToken, Task<HealthCheckResult>> _check;
-
-    private RaftHealthCheck(GroupId group, Func<RaftGroups, ServedGroup, CancellationToken, Task<HealthCheckResult>> check)
-    {
-        _group = group;
-        _check = check;
-    }
-
     public static AkkaHealthCheckRegistration Live(GroupId group) =>
         Of($"raft.{group}.live", "liveness", new RaftHealthCheck(group, LiveAsync));
 
@@ -27,9 +19,9 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
     {
         var groups = RaftGroups.Get(context.ActorSystem);
-        return groups.Lacks(_group.Value)
+        return groups.Lacks(id.Value)
             ? Task.FromResult(HealthCheckResult.Healthy("The service does not have this group."))
-            : _check(groups, groups.Serve(_group.Value), cancellationToken);
+            : look(groups, groups.Serve(id.Value), cancellationToken);
     }
 
     /// <summary>

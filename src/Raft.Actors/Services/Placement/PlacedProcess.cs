@@ -159,15 +159,8 @@ internal sealed class PlacedProcess : ICatalogEnvironment
     private async Task<object?> AskAsync(string actor, NodeId node, object message, TimeSpan timeout)
     {
         if (_directory.Find(node) is not { } member) return null;
-        try
-        {
-            var asked = _system.Provider.ResolveActorRef(ProcessPath.Of(_system, actor, member));
-            return await asked.Ask<object>(message, timeout).ConfigureAwait(false);
-        }
-        catch (AskTimeoutException)
-        {
-            return null;
-        }
+        var asked = _system.Provider.ResolveActorRef(ProcessPath.Of(_system, actor, member));
+        return await asked.TryAskAsync<object>(message, timeout).ConfigureAwait(false);
     }
 
     private sealed class Reporting : ReceiveActor

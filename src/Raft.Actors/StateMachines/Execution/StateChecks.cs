@@ -80,10 +80,9 @@ internal sealed class StateChecks(
         {
             hash();
         }
-#pragma warning disable CA1031 // The user's code may throw anything; it has not changed its state.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything; it has not changed its state.
             log.Warning(e, "The state machine could not write its state for the comparison with other nodes.");
             End();
         }

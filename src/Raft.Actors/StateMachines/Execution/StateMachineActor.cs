@@ -248,10 +248,9 @@ internal sealed class StateMachineActor(
         {
             write();
         }
-#pragma warning disable CA1031 // The user's code may throw anything; it has not changed its state.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything; it has not changed its state.
             _log.Warning(e, "The state machine could not write a snapshot.");
             EndSnapshot();
             Context.Parent.Tell(new SnapshotFailed(e.Message));
@@ -324,10 +323,9 @@ internal sealed class StateMachineActor(
             if (adapter?.TryBeginQuery(all, query, _lastApplied) == true) return null;
             return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
-#pragma warning disable CA1031 // The user's code may throw anything; only this query fails.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything; only this query fails.
             _log.Warning(e, "A query failed in the state machine.");
             return new RequestRefused(query.RequestId, $"The state machine could not answer the query: {e.Message}");
         }

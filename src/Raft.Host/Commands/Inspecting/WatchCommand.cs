@@ -27,11 +27,8 @@ internal static class WatchCommand
         {
             nodes, once,
         };
-        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
-            parsed.InvocationConfiguration,
-            () => RunAsync(
-                parsed.GetRequiredValue(nodes), parsed.GetValue(once), parsed.InvocationConfiguration.Output, cancellationToken),
-            cancellationToken));
+        command.SetReportingAction((parsed, cancellationToken) => RunAsync(
+            parsed.GetRequiredValue(nodes), parsed.GetValue(once), parsed.InvocationConfiguration.Output, cancellationToken));
         return command;
     }
 

@@ -45,19 +45,15 @@ internal static class RecoverCommand
             abandon,
         };
         var online = new OnlineRecovery(command, yes, floor);
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetReportingAction((parsed, cancellationToken) =>
         {
-            var console = parsed.InvocationConfiguration;
-            if (online.IsMeant(parsed))
-                return ClientCommand.ReportAsync(
-                    console, () => online.RunAsync(parsed, variables, cancellationToken), cancellationToken);
+            if (online.IsMeant(parsed)) return online.RunAsync(parsed, variables, cancellationToken);
             var request = new RecoverRequest(parsed.GetRequiredValue(data), parsed.GetValue(members) ?? [], parsed.GetValue(yes))
             {
                 Floor = floor.Of(parsed),
                 Abandoned = parsed.GetValue(abandon) ?? [],
             };
-            return ClientCommand.ReportAsync(
-                console, () => RunAsync(request, variables, console, cancellationToken), cancellationToken);
+            return RunAsync(request, variables, parsed.InvocationConfiguration, cancellationToken);
         });
         return command;
     }

@@ -45,16 +45,12 @@ internal static class RestoreCommand
             floor.Index,
             floor.Term,
         };
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetReportingAction((parsed, cancellationToken) =>
         {
-            var console = parsed.InvocationConfiguration;
             var request = new RestoreRequest(
                 parsed.GetRequiredValue(data), parsed.GetRequiredValue(members), parsed.GetValue(trust), parsed.GetValue(group),
                 floor.Of(parsed));
-            return ClientCommand.ReportAsync(
-                console,
-                () => RunAsync(parsed.GetRequiredValue(file), request, variables, console, cancellationToken),
-                cancellationToken);
+            return RunAsync(parsed.GetRequiredValue(file), request, variables, parsed.InvocationConfiguration, cancellationToken);
         });
         return command;
     }

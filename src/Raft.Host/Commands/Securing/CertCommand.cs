@@ -136,7 +136,7 @@ internal sealed class CertCommand(Variables variables)
 
     private Command Does(Command command, Func<CertificateFolder, ParseResult, CancellationToken, Task> action)
     {
-        async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+        command.SetReportingAction(async (parsed, cancellationToken) =>
         {
             var folder = parsed.GetRequiredValue(_folder);
             try
@@ -148,10 +148,7 @@ internal sealed class CertCommand(Variables variables)
             {
                 throw new CommandFailedException($"The folder '{folder}' can't be used. {e.Message}");
             }
-        }
-
-        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
-            parsed.InvocationConfiguration, () => RunAsync(parsed, cancellationToken), cancellationToken));
+        });
         return command;
     }
 }

@@ -40,19 +40,16 @@ internal static class VerifyCommand
         };
         var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
         Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };
-        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
-            parsed.InvocationConfiguration,
-            async () =>
-            {
-                var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(variables.Cluster());
-                var keys = new CertificateKeys(trusted);
-                var lines = await new Progress(parsed.InvocationConfiguration.Error).GetAsync("Verifying", () => VerifyAsync(
-                    parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken));
-                if (keys.HasSeenRetired) lines = [.. lines, "A signature is from a retired CA. A stolen key could have made it."];
-                foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
-                return ExitCode.Done;
-            },
-            cancellationToken));
+        command.SetReportingAction(async (parsed, cancellationToken) =>
+        {
+            var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(variables.Cluster());
+            var keys = new CertificateKeys(trusted);
+            var lines = await new Progress(parsed.InvocationConfiguration.Error).GetAsync("Verifying", () => VerifyAsync(
+                parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken));
+            if (keys.HasSeenRetired) lines = [.. lines, "A signature is from a retired CA. A stolen key could have made it."];
+            foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
+            return ExitCode.Done;
+        });
         return command;
     }
 

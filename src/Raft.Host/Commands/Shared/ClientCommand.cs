@@ -74,22 +74,16 @@ internal sealed class ClientCommand : Command
     }
 
     /// <summary>Sets the action of the command, which returns the exit code.</summary>
-    public void Does(Func<ClientCall, CancellationToken, Task<int>> action) => SetAction(async (parsed, cancellationToken) =>
+    public void Does(Func<ClientCall, CancellationToken, Task<int>> action) => this.SetReportingAction(async (parsed, token) =>
     {
         using var api = new NodeApi(
             parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)))
         {
             OnFailover = why => Terminal.WriteLine(parsed.InvocationConfiguration.Error, $"raft: {why}", Tone.Warning),
         };
-        return await ReportAsync(
-            parsed.InvocationConfiguration,
-            async () =>
-            {
-                if (_group is not null && parsed.GetValue(_group) is { } group)
-                    await ServiceGroups.SelectAsync(api, group, cancellationToken).ConfigureAwait(false);
-                return await action(new ClientCall(parsed, api, parsed.GetValue(_json)), cancellationToken).ConfigureAwait(false);
-            },
-            cancellationToken).ConfigureAwait(false);
+        if (_group is not null && parsed.GetValue(_group) is { } group)
+            await ServiceGroups.SelectAsync(api, group, token).ConfigureAwait(false);
+        return await action(new ClientCall(parsed, api, parsed.GetValue(_json)), token).ConfigureAwait(false);
     });
 
     /// <summary>
@@ -153,4 +147,13 @@ internal sealed record ClientCall(ParseResult Parsed, NodeApi Api, bool IsJson)
 
     /// <summary>Standard error.</summary>
     public TextWriter Error => Parsed.InvocationConfiguration.Error;
+}
+
+/// <summary>The action of a command whose requests can fail.</summary>
+internal static class ReportingAction
+{
+    /// <summary>Sets an action that runs in <see cref="ClientCommand.ReportAsync"/>.</summary>
+    public static void SetReportingAction(this Command command, Func<ParseResult, CancellationToken, Task<int>> action) =>
+        command.SetAction((parsed, stop) =>
+            ClientCommand.ReportAsync(parsed.InvocationConfiguration, () => action(parsed, stop), stop));
 }

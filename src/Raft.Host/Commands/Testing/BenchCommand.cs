@@ -56,24 +56,20 @@ internal static class BenchCommand
             if (result.GetResult(urls) is not null && result.GetValue(tls))
                 result.AddError($"{NodeOption.Urls} and --tls are mutually exclusive: a running cluster has its own settings.");
         });
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetReportingAction((parsed, cancellationToken) =>
         {
-            var console = parsed.InvocationConfiguration;
             var load = new BenchLoad(
                 parsed.GetValue(mode)!,
                 parsed.GetValue(clients),
                 parsed.GetValue(count),
                 parsed.GetValue(size),
                 parsed.GetResult(warmup) is null ? null : parsed.GetValue(warmup));
-            var run = new BenchRun(load, parsed.GetValue(json), console);
-            return ClientCommand.ReportAsync(
-                console,
-                () => parsed.GetValue(urls) is { Length: > 0 } nodes
-                    ? run.OverHttpAsync(
-                        nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)), cancellationToken)
-                    : run.EmbeddedAsync(
-                        parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", parsed.GetValue(tls), cancellationToken),
-                cancellationToken);
+            var run = new BenchRun(load, parsed.GetValue(json), parsed.InvocationConfiguration);
+            return parsed.GetValue(urls) is { Length: > 0 } nodes
+                ? run.OverHttpAsync(
+                    nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)), cancellationToken)
+                : run.EmbeddedAsync(
+                    parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", parsed.GetValue(tls), cancellationToken);
         });
         return command;
     }

@@ -8,20 +8,11 @@ using Raft.Programs.Security;
 namespace Raft.Host.Commands.Testing;
 
 /// <summary>Three nodes in this process. All clients share the client of the leader.</summary>
-internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
+internal sealed class EmbeddedBenchTarget(LocalCluster cluster, string data, NodeHost leader) : IBenchTarget, IAsyncDisposable
 {
     private const int Nodes = 3;
 
-    private readonly LocalCluster _cluster;
-    private readonly string _data;
-    private readonly KeyValueClient _store;
-
-    private EmbeddedBenchTarget(LocalCluster cluster, string data, NodeHost leader)
-    {
-        _cluster = cluster;
-        _data = data;
-        _store = new KeyValueClient(leader.Client);
-    }
+    private readonly KeyValueClient _store = new(leader.Client);
 
     /// <summary>Starts the nodes and waits for a leader.</summary>
     /// <param name="data">The folder for the journals. It must not exist; disposal deletes it.</param>
@@ -62,7 +53,7 @@ internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
     public Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken) => Task.FromResult(JitInfo.GetCompilationTime());
 
     /// <summary>Stops the nodes and deletes their journals.</summary>
-    public ValueTask DisposeAsync() => EndAsync(_cluster, _data);
+    public ValueTask DisposeAsync() => EndAsync(cluster, data);
 
     private static async ValueTask EndAsync(LocalCluster? cluster, string data)
     {

@@ -43,10 +43,9 @@ internal static class LoadGenerator
                 {
                     await request(client, i).ConfigureAwait(false);
                 }
-#pragma warning disable CA1031 // Any failure of a request counts as one error.
                 catch (Exception e)
-#pragma warning restore CA1031
                 {
+                    // Any failure of a request counts as one error.
                     Interlocked.CompareExchange(ref firstError, e, null);
                     Interlocked.Increment(ref errors);
                 }

@@ -1,5 +1,12 @@
 using System.CommandLine;
+using System.Globalization;
+using Raft.Actors.Configuration;
 using Raft.Simulation;
+using Raft.Simulation.Catalog;
+using Raft.Simulation.Faults;
+using Raft.Simulation.Leasing;
+using Raft.Simulation.Placing;
+using Raft.Simulation.Workloads;
 
 namespace Raft.Host.Commands.Testing;
 
@@ -79,28 +86,68 @@ internal sealed class SimulateOptions
         foreach (var option in options) command.Add(option);
     }
 
-    /// <summary>Returns what the command line asks for.</summary>
+    /// <summary>Parses the options and checks that pages can be written, before anything is changed.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="standard">The defaults for everything that no option sets.</param>
-    /// <exception cref="FormatException">An option is invalid; the message explains it.</exception>
-    public SimulatePlan Plan(ParseResult parsed, SimulationOptions standard) => SimulatePlan.Read(
-        parsed.GetRequiredValue(_seeds),
-        parsed.GetRequiredValue(_nodes),
-        parsed.GetRequiredValue(_groups),
-        parsed.GetRequiredValue(_bootstrap),
-        parsed.GetRequiredValue(_duration),
-        parsed.GetRequiredValue(_faults),
-        parsed.GetRequiredValue(_search),
-        parsed.GetRequiredValue(_clients),
-        parsed.GetRequiredValue(_workload),
-        parsed.GetValue(_folder),
-        parsed.GetRequiredValue(_parallel),
-        standard with
+    /// <exception cref="FormatException">An option is invalid. The message is one line that names it.</exception>
+    public SimulatePlan Plan(ParseResult parsed, SimulationOptions standard)
+    {
+        string Typed(Option<string> option) => parsed.GetRequiredValue(option);
+        T Read<T>(Option<string> option, Func<string, T> parse) => Named(option.Name, () => parse(Typed(option)));
+
+        var range = Read(_seeds, text => SeedRange.Parse(text));
+        var options = standard with
         {
             HasAdversary = parsed.GetValue(_adversary),
             HasStateStores = parsed.GetValue(_stateStores),
             HasConnections = parsed.GetValue(_connections),
-        });
+            Nodes = Read(_nodes, text => Number(text, 1, SimulationOptions.MaxNodes)),
+            Groups = Read(_groups, text => Number(text, 1, SimulationOptions.MaxGroups)),
+            BootstrapExpect = Read(_bootstrap, text => Number(text, 0, SimulationOptions.MaxNodes)),
+            Duration = Read(_duration, Duration),
+            Faults = Read(_faults, text => FaultOptions.Parse(text)),
+            Search = Read(_search, Search),
+            Clients = Read(_clients, text => Number(text, 1, 1000)),
+            Workload = Read(_workload, text => WorkloadOf(text, standard)),
+        };
+        var plain = options with { Duration = standard.Duration, Workload = standard.Workload };
+        Named("--bootstrap", () => new Simulator(plain with { HasAdversary = false }));
+        Named("--adversary", () => new Simulator(plain));
+        Named("--workload", () => new Simulator(plain with { Workload = options.Workload }));
+        return new SimulatePlan(
+            Named("--duration", () => new Simulator(options)),
+            range,
+            Read(_parallel, text => Number(text, 0, SimulatePlan.MaxParallelism)),
+            parsed.GetValue(_folder) is { } folder
+                ? Named("--out", () => Writable(folder))
+                : Path.GetFullPath(SimulatePlan.DefaultFolder),
+            $"--nodes {options.Nodes}{(options.BootstrapExpect == 0 ? "" : $" --bootstrap {options.BootstrapExpect}")} "
+            + $"--duration {Bare(Typed(_duration))} --faults {Bare(Typed(_faults))} --clients {options.Clients}"
+            + (Typed(_workload) == SimulatePlan.KeyValue ? "" : $" --workload {Typed(_workload)}")
+            + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
+            + (Typed(_search) == SimulatePlan.Uniform ? "" : $" --search {Typed(_search)}")
+            + (options.HasAdversary ? " --adversary" : "") + (options.HasStateStores ? " --state-stores" : "")
+            + (options.HasConnections ? " --connections" : ""));
+    }
+
+    private static Func<Workload> WorkloadOf(string name, SimulationOptions standard)
+    {
+        (string Name, Func<Func<Workload>> Get)[] all =
+        [
+            (SimulatePlan.KeyValue, () => standard.Workload),
+            ("leases", () => LeaseWorkload.Create),
+            ("singletons", () => LeaseWorkload.WithSingletons),
+            ("actors", () => Accounts.Simulation.ToOptions().Workload),
+            ("slots", () => Accounts.Splitting.ToOptions().Workload),
+            ("placement", () => PlacedGroups.Stores),
+            ("group-count", () => UnsetGroups.Simulation.ToOptions().Workload),
+            ("backups", () => Payments.Simulation.ToOptions().Workload),
+            ("catalog", () => CatalogWorkload.Create),
+            ("everything", () => Accounts.Everything),
+        ];
+        return Array.Find(all, one => one.Name == name).Get?.Invoke() ?? throw new FormatException(
+            $"'{name}' is not a workload. Use {string.Join(", ", all[..^1].Select(one => one.Name))} or {all[^1].Name}.");
+    }
 
     private static Option<string> Text(string name, string placeholder, string standard, string description) => new(name)
     {
@@ -108,4 +155,61 @@ internal sealed class SimulateOptions
         HelpName = placeholder,
         DefaultValueFactory = _ => standard,
     };
+
+    private static SearchStrategy Search(string name) => name switch
+    {
+        SimulatePlan.Uniform => SearchStrategy.Uniform,
+        SimulatePlan.Targeted => SearchStrategy.Targeted,
+        _ => throw new FormatException($"'{name}' is not a search. Use {SimulatePlan.Uniform} or {SimulatePlan.Targeted}."),
+    };
+
+    private static T Named<T>(string option, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is FormatException or ArgumentException)
+        {
+            throw new FormatException($"{option}: {e.Message}", e);
+        }
+    }
+
+    private static int Number(string text, int min, int max) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
+            ? number
+            : throw new FormatException($"'{text}' is not a whole number from {min} to {max}.");
+
+    /// <summary>Parses a duration as in the settings of the nodes.</summary>
+    private static TimeSpan Duration(string text)
+    {
+        try
+        {
+            return DurationText.Parse(text).Value;
+        }
+        catch (Exception e) when (e is FormatException or OverflowException)
+        {
+            throw new FormatException($"'{text}' is not a duration. Use a value such as 500ms, 60s or 5m.", e);
+        }
+    }
+
+    private static string Writable(string folder)
+    {
+        try
+        {
+            var path = Path.GetFullPath(folder);
+            if (File.Exists(path)) throw new FormatException($"{path} is a file. Name a folder.");
+            Directory.CreateDirectory(path);
+            var probe = Path.Combine(path, $".raft-{Guid.NewGuid():N}");
+            File.WriteAllBytes(probe, []);
+            File.Delete(probe);
+            return path;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new FormatException($"can't write to the folder '{folder}': {e.Message}", e);
+        }
+    }
+
+    private static string Bare(string text) => text.Replace(" ", "", StringComparison.Ordinal);
 }

@@ -41,15 +41,12 @@ internal static class KeyValueWatch
         {
             if (result.GetValue(exact) && string.IsNullOrEmpty(result.GetValue(prefix))) result.AddError("--exact needs a key.");
         });
-        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
+        command.SetReportingAction((parsed, cancellationToken) => RunAsync(
             parsed.InvocationConfiguration,
-            () => RunAsync(
-                parsed.InvocationConfiguration,
-                parsed.GetRequiredValue(nodes),
-                $"{(parsed.GetValue(exact) ? "key" : "prefix")}={Uri.EscapeDataString(parsed.GetValue(prefix)!)}",
-                parsed.GetValue(after) is { } id ? IdOf(id) : null,
-                parsed.GetValue(json),
-                cancellationToken),
+            parsed.GetRequiredValue(nodes),
+            $"{(parsed.GetValue(exact) ? "key" : "prefix")}={Uri.EscapeDataString(parsed.GetValue(prefix)!)}",
+            parsed.GetValue(after) is { } id ? IdOf(id) : null,
+            parsed.GetValue(json),
             cancellationToken));
         return command;
     }

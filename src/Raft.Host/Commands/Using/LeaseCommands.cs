@@ -71,15 +71,11 @@ internal static class LeaseCommands
         {
             id, once, json, nodes,
         };
-        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
-            parsed.InvocationConfiguration,
-            () => StoreConnection.UseAsync(parsed.GetRequiredValue(nodes), store => KeepAliveAsync(
-                parsed.InvocationConfiguration,
-                store,
-                parsed.GetRequiredValue(id),
-                (parsed.GetValue(once), parsed.GetValue(json)),
-                cancellationToken)),
-            cancellationToken));
+        command.SetReportingAction((parsed, stop) => StoreConnection.UseAsync(
+            parsed.GetRequiredValue(nodes),
+            store => KeepAliveAsync(
+                parsed.InvocationConfiguration, store, parsed.GetRequiredValue(id),
+                (parsed.GetValue(once), parsed.GetValue(json)), stop)));
         return command;
     }
 

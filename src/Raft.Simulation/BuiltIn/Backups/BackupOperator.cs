@@ -50,20 +50,8 @@ internal sealed class BackupOperator(SimulatedWorld world, Action<IReadOnlyList<
     /// <summary>Waits for a random time.</summary>
     public Task AfterAsync(TimeSpan longest) => PauseAsync(_random.Between(TimeSpan.Zero, longest), CancellationToken.None);
 
-    /// <summary>With the synchronization context of a test framework, continuations would go to the thread pool.</summary>
-    public void Schedule(TimeSpan delay, Action action) => world.Loop.Schedule(delay, () =>
-    {
-        var context = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(null);
-        try
-        {
-            action();
-        }
-        finally
-        {
-            SynchronizationContext.SetSynchronizationContext(context);
-        }
-    });
+    public void Schedule(TimeSpan delay, Action action) =>
+        world.Loop.Schedule(delay, () => ProcessTasks.RunWithoutContext(action));
 
     private async Task<bool> TryAsync(string name)
     {

@@ -66,7 +66,8 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
         _cards = _first._cards ?? new CardAudit(group, _audit);
         _deploys = _first._deploys ?? new ClerkDeploys(group.World) { HasShapes = () => _mail.HasShapes };
-        _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec) { OnParcelSent = _deploys.OnParcelSent };
+        _mail = _first._mail ?? new MailAudit(group, Catalog.Codec) { OnParcelSent = _deploys.OnParcelSent };
+        _audit.OnStep = _mail.OnStep;
         _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
         _press = _first._press ?? new Press(group);
         var random = group.Random("subscribers");

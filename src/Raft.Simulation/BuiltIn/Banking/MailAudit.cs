@@ -12,17 +12,14 @@ namespace Raft.Simulation.Banking;
 /// Follows each piece of mail from the committed step that sends it to the one that ends it. That no step comes twice, also
 /// those of awaited calls, is a rule of the <see cref="Audit"/>.
 /// </summary>
-internal sealed class MailAudit
+internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
 {
-    private readonly SimulatedGroup _group;
-    private readonly IRaftCodec _codec;
-    private readonly WorkloadRule _ends;
-    private readonly WorkloadRule _order;
-    private readonly WorkloadRule _policy;
-    private readonly WorkloadRule _parking;
-    private readonly WorkloadRule _copies;
-    private readonly WorkloadRule _states;
-
+    private readonly WorkloadRule _ends = new("no message is lost", group);
+    private readonly WorkloadRule _order = new("messages keep their order", group);
+    private readonly WorkloadRule _policy = new("retries follow the policy", group);
+    private readonly WorkloadRule _parking = new("parked messages stay", group);
+    private readonly WorkloadRule _copies = new("messages arrive as they were sent", group);
+    private readonly WorkloadRule _states = new("no state is misread", group);
     /// <summary>All mail that was sent, in that order.</summary>
     private readonly OrderedDictionary<Mail, Fate> _sent = [];
     private readonly Dictionary<string, Fate> _chores = [];
@@ -30,17 +27,6 @@ internal sealed class MailAudit
     /// <summary>For each group, whether it has messages in inboxes, and whether it has actors but can't keep any yet.</summary>
     private readonly Dictionary<int, (bool HasKept, bool IsOld)> _groups = [];
     private bool _hadUnshaped;
-
-    public MailAudit(SimulatedGroup group, Audit audit, IRaftCodec codec)
-    {
-        (_group, _codec, audit.OnStep) = (group, codec, OnStep);
-        _ends = new WorkloadRule("no message is lost", group);
-        _order = new WorkloadRule("messages keep their order", group);
-        _policy = new WorkloadRule("retries follow the policy", group);
-        _parking = new WorkloadRule("parked messages stay", group);
-        _copies = new WorkloadRule("messages arrive as they were sent", group);
-        _states = new WorkloadRule("no state is misread", group);
-    }
 
     public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies, _states];
 
@@ -52,7 +38,7 @@ internal sealed class MailAudit
     /// <summary>Whether all groups record shapes, and every clerk has had one from its start.</summary>
     public bool HasShapes => !_hadUnshaped && _groups.Count > 0 && !_groups.Values.Any(group => group.IsOld);
 
-    public bool HasClockJumped => _group.Observer.Faults.ContainsKey(FaultKind.ClockJump);
+    public bool HasClockJumped => group.Observer.Faults.ContainsKey(FaultKind.ClockJump);
 
     /// <summary>What is still to happen, as a clause; null if nothing is.</summary>
     public string? Unfinished => _sent.Values.FirstOrDefault(IsOpen) is { } open
@@ -60,7 +46,7 @@ internal sealed class MailAudit
         : HasKeptMessages ? "an inbox is not empty" : null;
 
     /// <summary>Returns the mail in any message for a clerk.</summary>
-    public Mail MailIn(ReadOnlyMemory<byte> message) => _codec.Read<Parcel>(new ReadOnlySequence<byte>(message)).Mail;
+    public Mail MailIn(ReadOnlyMemory<byte> message) => codec.Read<Parcel>(new ReadOnlySequence<byte>(message)).Mail;
 
     /// <summary>A handler of the mail begins, on a leader that may have been deposed.</summary>
     public void OnRun(Mail mail) => _sent[mail].Runs++;
@@ -117,7 +103,7 @@ internal sealed class MailAudit
         _ => true,
     };
 
-    private void OnStep(string key, Step step, INumbered command)
+    public void OnStep(string key, Step step, INumbered command)
     {
         if (command is SetChore chore) OnStep(key, step, chore);
         if (command is not Post post) return;
@@ -130,7 +116,7 @@ internal sealed class MailAudit
         }
     }
 
-    private void OnStep(string key, Step step, SetChore chore)
+    public void OnStep(string key, Step step, SetChore chore)
     {
         if (step.Part == Parts.Own)
         {

@@ -32,10 +32,9 @@ internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseL
         {
             // Faults cause these, and a service tries again.
         }
-#pragma warning disable CA1031 // Nobody awaits this task, so the run must be told.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Nobody awaits this task, so the run must be told.
             Group.Observer.Found(new Violation(
                 "no uncaught exception", "docs/leases.md", "only faults fail a lock", $"{e.GetType().Name}: {e.Message}"));
         }

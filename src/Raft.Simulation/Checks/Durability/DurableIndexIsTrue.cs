@@ -10,7 +10,7 @@ namespace Raft.Simulation.Checks.Durability;
 /// </summary>
 internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raft §5.3, hazards 18 and 21")
 {
-    private readonly PerNode<Overtaking> _overtakings = new();
+    private readonly PerNode<bool> _isOvertaken = new();
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
@@ -25,7 +25,7 @@ internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raf
                     LogIndex.Max(saved.Last.Index, node.Disk.Log.LastIndex) < node.State.DurableIndex,
                 _ => false,
             };
-            if (isOvertaken) _overtakings[node].IsOvertaken = true;
+            if (isOvertaken) _isOvertaken[node] = true;
         }
     }
 
@@ -35,10 +35,10 @@ internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raf
         var after = change.After;
         if (!after.IsRunning) return;
         var disk = change.Node.Disk;
-        var overtaking = _overtakings[change.Node];
+        ref var isOvertaken = ref _isOvertaken[change.Node];
         var isSame = disk.Log.TermAt(after.DurableIndex) is { } term && term == change.Node.Log.TermAt(after.DurableIndex);
-        if (!change.IsSameIncarnation) overtaking.IsOvertaken = !isSame;
-        if (overtaking.IsOvertaken || disk.Term > after.Term) return;
+        if (!change.IsSameIncarnation) isOvertaken = !isSame;
+        if (isOvertaken || disk.Term > after.Term) return;
         Examine();
         if (!isSame)
             throw Violated(
@@ -48,9 +48,4 @@ internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raf
     }
 
     private static string Show(Term? term) => term is null ? "nothing" : $"an entry of term {term}";
-
-    private sealed class Overtaking
-    {
-        public bool IsOvertaken { get; set; }
-    }
 }

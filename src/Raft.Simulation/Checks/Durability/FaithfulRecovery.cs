@@ -92,35 +92,18 @@ internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.
     {
         foreach (var count in journal.CountsWhileDown)
         {
-            var (term, vote, log) = Replay(journal.Events, count);
-            if (Difference(node, term, vote, log, journal.HasRpcWaiting) is null) return true;
+            var disk = new DiskView();
+            foreach (var e in journal.Events.Take(count)) disk.Replay(e, Restart);
+            if (Difference(node, disk.Term, disk.VotedFor, disk.Log, journal.HasRpcWaiting) is null) return true;
         }
 
         return false;
     }
 
-    private static (Term Term, NodeId? Vote, RaftLog Log) Replay(List<RaftEvent> events, int count)
+    private static LogIndex Restart(RaftLog log, LogPoint start)
     {
-        var term = Term.Zero;
-        NodeId? vote = null;
-        var log = new RaftLog();
-        for (var i = 0; i < count; i++)
-        {
-            switch (events[i])
-            {
-                case TermStarted started: (term, vote) = (started.Term, started.VotedFor); break;
-                case EntriesAppended appended: log.Append(appended.Entries); break;
-                case LogTruncated truncated: log.TruncateFrom(truncated.From); break;
-                case SnapshotSaved saved:
-                    (term, vote) = (saved.Term, saved.VotedFor);
-                    if (saved.Kept is not null) break;
-                    log.Restart(saved.Start);
-                    log.Append(saved.Entries);
-                    break;
-            }
-        }
-
-        return (term, vote, log);
+        log.Restart(start);
+        return start.Index;
     }
 
     private static string Show(NodeId? vote) => vote is { } candidate ? $"a vote for {candidate}" : "no vote";

@@ -11,14 +11,14 @@ internal sealed class HibernationEnds() : Check("hibernation ends", "docs/design
     /// <summary>Signals for the message to the node, and for the one that is under way.</summary>
     private const int Tolerance = 3;
 
-    private readonly PerNode<Sleep> _sleeps = new();
+    private readonly PerNode<int> _signalsWithoutLeader = new();
     private ClusterView? _cluster;
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         _cluster = cluster;
-        if (!change.After.IsHibernating) _sleeps[change.Node].SignalsWithoutLeader = 0;
+        if (!change.After.IsHibernating) _signalsWithoutLeader[change.Node] = 0;
     }
 
     /// <inheritdoc/>
@@ -38,11 +38,11 @@ internal sealed class HibernationEnds() : Check("hibernation ends", "docs/design
     {
         if (message is not ProcessSignal signal || _cluster is not { } cluster) return;
         var node = cluster[signal.From];
-        var sleep = _sleeps[node];
+        ref var signals = ref _signalsWithoutLeader[node];
         if (node.State is not { IsRunning: true, IsHibernating: true, Role: RaftRole.Follower, Leader: { } leader }
             || cluster[leader].State.IsRunning)
         {
-            sleep.SignalsWithoutLeader = 0;
+            signals = 0;
             return;
         }
 
@@ -50,14 +50,9 @@ internal sealed class HibernationEnds() : Check("hibernation ends", "docs/design
         var perInterval = cluster.Nodes.Count - 1;
         var timeout = node.ElectionTimeoutMin ?? cluster.Settings.ElectionTimeoutMin;
         var most = (timeout / cluster.Settings.HeartbeatInterval) + Tolerance;
-        if (++sleep.SignalsWithoutLeader > most * perInterval)
+        if (++signals > most * perInterval)
             throw Violated(
                 $"{node} hibernates, and its leader {leader} is down",
-                $"its process has sent {sleep.SignalsWithoutLeader / perInterval} signals to each other process since");
-    }
-
-    private sealed class Sleep
-    {
-        public int SignalsWithoutLeader { get; set; }
+                $"its process has sent {signals / perInterval} signals to each other process since");
     }
 }

@@ -8,30 +8,25 @@ namespace Raft.Simulation.Checks.Snapshots;
 /// </summary>
 internal sealed class InstalledIsRestored() : Check("installed is restored", "Raft §7, hazard 18")
 {
-    private readonly PerNode<Installed> _installed = new();
+    private readonly PerNode<LogIndex> _installed = new();
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
-        var installed = _installed[change.Node];
-        if (!change.IsSameIncarnation) installed.Index = LogIndex.Zero;
-        else if (change.After.StartIndex > change.Before.CommitIndex) installed.Index = change.After.StartIndex;
+        ref var installed = ref _installed[change.Node];
+        if (!change.IsSameIncarnation) installed = LogIndex.Zero;
+        else if (change.After.StartIndex > change.Before.CommitIndex) installed = change.After.StartIndex;
     }
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
         var installed = _installed[sender];
-        if (rpc is not AppendAccepted accepted || installed.Index == LogIndex.Zero) return;
+        if (rpc is not AppendAccepted accepted || installed == LogIndex.Zero) return;
         Examine();
-        if (accepted.MatchIndex > LogIndex.Zero && sender.State.LastApplied < installed.Index)
+        if (accepted.MatchIndex > LogIndex.Zero && sender.State.LastApplied < installed)
             throw Violated(
-                $"{sender} took a snapshot up to entry {installed.Index}, and has applied {sender.State.LastApplied}",
+                $"{sender} took a snapshot up to entry {installed}, and has applied {sender.State.LastApplied}",
                 $"it told {receiver} that it has everything up to {accepted.MatchIndex}");
-    }
-
-    private sealed class Installed
-    {
-        public LogIndex Index { get; set; }
     }
 }

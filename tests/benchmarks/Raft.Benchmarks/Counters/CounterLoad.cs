@@ -47,10 +47,9 @@ internal sealed class CounterLoad(ICounters counters)
                 await counters.AddAsync(NameOf(number));
                 answered.TrySetResult();
             }
-#pragma warning disable CA1031 // While the counter has no process, calls fail in many ways.
             catch (Exception e)
-#pragma warning restore CA1031
             {
+                // While the counter has no process, calls fail in many ways.
                 last = e;
             }
         }

@@ -84,10 +84,9 @@ internal sealed class PacedLoad : IAsyncDisposable
             await _call(number);
             return true;
         }
-#pragma warning disable CA1031 // Any failure counts.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Any failure counts.
             if (!_end.IsCancellationRequested && Interlocked.Increment(ref _failures) == 1)
                 await Console.Error.WriteLineAsync($"A call failed with {e.GetType().Name}: {e.Message}");
             return false;

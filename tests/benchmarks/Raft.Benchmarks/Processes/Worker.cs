@@ -42,10 +42,9 @@ internal static class Worker
                 };
                 Console.WriteLine($"{Done}{string.Join(' ', answer)}");
             }
-#pragma warning disable CA1031 // Whatever it is: the process that gave the order reports it.
             catch (Exception e)
-#pragma warning restore CA1031
             {
+                // Whatever it is: the process that gave the order reports it.
                 Console.WriteLine($"{Failed}{e.GetType().Name}: {e.Message}".ReplaceLineEndings(" "));
             }
         }

@@ -91,14 +91,14 @@ public sealed class GeneratedHistoryTests
     private static int Corrupt(KeyValueOperation[] history, int seed)
     {
         var random = new Random(seed);
-        var parts = History.SplitByKey(history, i => i.Key).ToArray();
+        int[][] parts = [.. Enumerable.Range(0, history.Length).GroupBy(i => history[i].Input.Key).Select(p => p.ToArray())];
         random.Shuffle(parts);
         foreach (var part in parts)
         {
-            var choices = Mutation.All[seed % Mutation.All.Count](part.Operations).ToArray();
+            var choices = Mutation.All[seed % Mutation.All.Count]([.. part.Select(i => history[i])]).ToArray();
             if (choices.Length == 0) continue;
             var wrong = choices[random.Next(choices.Length)];
-            var position = part.Positions[wrong.Position];
+            var position = part[wrong.Position];
             history[position] = history[position] with { Output = wrong.Output };
             return position;
         }

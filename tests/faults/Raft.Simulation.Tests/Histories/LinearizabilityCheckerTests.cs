@@ -21,18 +21,6 @@ public sealed class LinearizabilityCheckerTests
     }
 
     [Fact]
-    public void A_history_can_be_split_by_key()
-    {
-        var other = C1 with { Key = "k0" };
-        var parts = History.SplitByKey([C1.PutUnknown("7", 1), other.GetAbsent(2, 3), C2.GetAbsent(4, 5)], i => i.Key);
-
-        Assert.Equal(["k1", "k0"], parts.Select(p => p.Key));
-        Assert.Equal([0, 2], parts[0].Positions);
-        Assert.Equal([1], parts[1].Positions);
-        Assert.Equal("c2", parts[0].Operations[1].Client);
-    }
-
-    [Fact]
     public void A_search_that_reaches_its_limit_is_undecided()
     {
         var verdict = new KeyValueChecker(maxConfigurations: 2).Check(

@@ -116,17 +116,8 @@ internal static class KeyValueDescription
 
     private static string Bytes(int count) => count == 1 ? "1 byte" : $"{count} bytes";
 
-    private static Command? Parse(ReadOnlyMemory<byte> command)
-    {
-        try
-        {
-            return Command.Parser.ParseFrom(command.Span);
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
+    private static Command? Parse(ReadOnlyMemory<byte> command) =>
+        KeyValueStore.TryParse(Command.Parser, command, out var parsed) ? parsed : null;
 
     /// <param name="Key">Null for all keys with a prefix.</param>
     /// <param name="Value">Null for a deletion.</param>

@@ -5,8 +5,9 @@ using Raft.Simulation.Checks.Clients;
 using Raft.Simulation.Checks.Liveness;
 using Raft.Simulation.Checks.Sessions;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Scenarios;
 
-namespace Raft.Simulation.Scenarios;
+namespace Raft.Simulation.Tests.Scenarios;
 
 /// <summary>
 /// The verbs of a scenario whose state machines diverge, throw or skip commands. The checks that assume sound state machines are
