@@ -305,6 +305,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
 /// <summary>What a running handler gives to its context. Thread-safe.</summary>
 internal interface IHandlerScope
 {
+    /// <summary>The calls of an asynchronous handler; null for another one.</summary>
+    IActorClient? Calls { get; }
+
     bool IsQuery { get; }
 
     /// <summary>Whether <c>OnActivateAsync</c> is running.</summary>

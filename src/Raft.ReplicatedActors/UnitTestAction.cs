@@ -47,26 +47,13 @@ internal sealed class UnitTestAction(ActorAction action) : RecordedAction(action
 
         public T Value => _json is null || _json == Write(original) ? original : (T)(_copy ??= Read() ?? original!);
 
+        /// <summary>The service may have a codec for what the default JSON can't handle.</summary>
         private static string? Write(object? value) =>
-            value is null ? null : Try(() => JsonSerializer.Serialize(value, value.GetType(), Options));
-
-        private static TResult? Try<TResult>(Func<TResult?> convert)
-            where TResult : class
-        {
-            try
-            {
-                return convert();
-            }
-#pragma warning disable CA1031 // The service may have a codec for what the default JSON can't handle.
-            catch (Exception)
-#pragma warning restore CA1031
-            {
-                return null;
-            }
-        }
+            value is null ? null : UserCode.OrDefault(() => JsonSerializer.Serialize(value, value.GetType(), Options));
 
         private object? Read() =>
-            Try(() => JsonSerializer.Deserialize(_json!, original!.GetType(), Options)) is { } copy && Write(copy) == _json
+            UserCode.OrDefault(() => JsonSerializer.Deserialize(_json!, original!.GetType(), Options)) is { } copy
+            && Write(copy) == _json
                 ? copy
                 : null;
     }

@@ -41,8 +41,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public Func<bool> IsStarting { get; init; } = static () => false;
 
     /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
-    private bool InHandler => AmbientCalls.Of(catalog) is not null;
+    private bool InHandler => OfHandler is not null;
 
+    /// <summary>What sends the calls of the asynchronous handler that uses this client; null if there is none.</summary>
+    private IActorCalls? OfHandler =>
+        RunningHandler.Current is { } running && running.Owns(this) ? (IActorCalls?)running.Calls : null;
     public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => AwaitAsync<TActor, TResult>(name, command, key, consistency: null, cancellationToken);
@@ -60,8 +63,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
-        var call = kind.CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
-        catalog.Shapes.AddText(catalog.Shapes.AddId(call));
+        var call = catalog.CallOf(kind, name, query, key: null);
         try
         {
             var outcome = await Filters.OutgoingAsync(
@@ -232,12 +234,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
-        var isQualified = key is null && message.GetType().IsGenericType;
         var kind = catalog.KindOf(Callee<TActor>.Type);
-        var call = kind.CallOf(catalog.Codec, name, message, isQualified);
-        catalog.Shapes.AddText(catalog.Shapes.AddId(call));
-        var calls = AmbientCalls.Of(catalog) ?? this;
+        var call = catalog.CallOf(kind, name, message, key);
+        var calls = OfHandler ?? this;
         return Filters.IsEmpty
             ? calls.CallAsync(call.InRequest(), key, consistency, cancellationToken)
             : calls.CallThroughAsync(Filters, kind.Describe(name, message), call, key, consistency, cancellationToken);

@@ -26,7 +26,7 @@ internal sealed class SlotRoutes
     /// <summary>Slots have arrived in a group.</summary>
     public void Learn(SlotMove move)
     {
-        lock (_lock) _owners = Raised(_owners, SlotRange.Of(move.Slots), move.Target);
+        lock (_lock) _owners = _owners.Raised(SlotRange.Of(move.Slots), move.Target);
     }
 
     /// <summary>Takes over what a group knows, except for slots that may not have arrived.</summary>
@@ -55,15 +55,7 @@ internal sealed class SlotRoutes
         lock (_lock)
         {
             if (_keepers.OwnerOf(slot) != group) return;
-            _keepers = Raised(_keepers, SlotRange.Of(move.Slots).Within(_keepers.RunAround(slot)), move.Target);
+            _keepers = _keepers.Raised(SlotRange.Of(move.Slots).Within(_keepers.RunAround(slot)), move.Target);
         }
-    }
-
-    private static SlotMap Raised(SlotMap map, SlotRange slots, int owner)
-    {
-        if (map.RunsIn(slots).All(run => run.Value >= owner)) return map;
-        var raised = map.Copy();
-        raised.Raise(slots, owner);
-        return raised;
     }
 }

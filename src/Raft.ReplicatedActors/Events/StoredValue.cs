@@ -87,10 +87,9 @@ internal readonly record struct StoredValue(string Name, QualifiedType? Type, By
             using JsonDocument stored = JsonDocument.Parse(Payload.Memory), read = JsonDocument.Parse(again);
             return HasAllOf(stored.RootElement, read.RootElement);
         }
-#pragma warning disable CA1031 // A codec or a constructor may throw anything at the bytes of another type.
         catch (Exception e) when (e is not OutOfMemoryException)
-#pragma warning restore CA1031
         {
+            // A codec or a constructor may throw anything at the bytes of another type.
             return false;
         }
     }

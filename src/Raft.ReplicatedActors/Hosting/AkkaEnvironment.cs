@@ -102,10 +102,9 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
         {
             // The process stops, and the others go on.
         }
-#pragma warning disable CA1031 // Nobody else would learn of it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // Nobody else would learn of it.
             ActorLog.WrongOptions(log, actors.Name, e.Message);
         }
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
@@ -24,14 +25,8 @@ internal sealed class CallsOfProcesses(RaftGroup group, string actors, object qu
 
     private async Task<ProcessCalls?> AskAsync(IActorRef reporter, CancellationToken cancellationToken)
     {
-        try
-        {
-            var answer = await reporter.Ask<object>(question, Timeout, cancellationToken).ConfigureAwait(false);
-            return ProcessCalls.Parser.ParseFrom(answer is ProcessReported reported ? reported.Report.Span : (byte[])answer);
-        }
-        catch (AskTimeoutException)
-        {
-            return null;
-        }
+        var answer = await reporter.TryAskAsync<object>(question, Timeout, cancellationToken).ConfigureAwait(false);
+        if (answer is null) return null;
+        return ProcessCalls.Parser.ParseFrom(answer is ProcessReported reported ? reported.Report.Span : (byte[])answer);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Effects;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
@@ -125,6 +126,15 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         && kind.Handlers.Where(one => one.StoredName.Short == call.Type).Select(one => one.Name).ToArray() is [_, _, ..] names
             ? Outcomes.Ambiguous(call, names)
             : Outcomes.Unknown(call, groupVersion);
+
+    /// <summary>Returns the call of a client or a handler that waits for the answer, with the shape of its message.</summary>
+    public Call CallOf(ActorKind kind, string name, object message, IdempotencyKey? key)
+    {
+        // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
+        var call = kind.CallOf(Codec, name, message, isQualified: key is null && message.GetType().IsGenericType);
+        Shapes.AddText(Shapes.AddId(call));
+        return call;
+    }
 
     /// <summary>The number of the first group that has an actor.</summary>
     /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>

@@ -184,10 +184,9 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
                 await DisposeAsync().ConfigureAwait(true);
             }
         }
-#pragma warning disable CA1031 // The user's code may throw anything, and nobody waits for it.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything, and nobody waits for it.
             onFailure(e, Actor.GetType().Name);
         }
     }

@@ -9,22 +9,8 @@ internal sealed class ActorFilters(Func<IEnumerable<IActorFilter>> find)
     public static ActorFilters None { get; } = new(() => []);
 
     /// <summary>Never throws. If a filter can't be created, each call fails instead of passing unfiltered.</summary>
-    public bool IsEmpty
-    {
-        get
-        {
-            try
-            {
-                return _filters.Value.Length == 0;
-            }
-#pragma warning disable CA1031 // The user's constructor may throw anything.
-            catch (Exception)
-#pragma warning restore CA1031
-            {
-                return false;
-            }
-        }
-    }
+    public bool IsEmpty =>
+        _filters.IsValueCreated ? _filters.Value.Length == 0 : UserCode.OrDefault(() => _filters.Value.Length == 0);
 
     public Task<T> OutgoingAsync<T>(ActorMessage message, Func<Task<T>> send, bool isInHandler) =>
         RunAsync(0, (filter, proceed) => filter.OnOutgoingAsync(message, proceed), send, keepsContext: isInHandler);

@@ -34,7 +34,7 @@ internal static class HandlerExceptions
     public static Thrown Describe(Exception failure)
     {
         var thrown = new Thrown { Type = StoredName.Of(failure.GetType()).Full };
-        thrown.IsPartial = !Try(() =>
+        thrown.IsPartial = !UserCode.Succeeds(() =>
         {
             thrown.Message = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes([.. OwnMessageOf(failure).Take(MaxMessageLength)]));
             thrown.Fields.Add(FieldsOf(failure.GetType()).Select(
@@ -49,8 +49,9 @@ internal static class HandlerExceptions
     public static Exception? Rebuild(ActorFailedException failure, MessageHandler handler)
     {
         if (failure.Outcome is not Outcome { Thrown: { } thrown } outcome) return null;
-        Exception? own = null;
-        if (!thrown.IsPartial) Try(() => own = ClassOf(thrown.Type, handler) is { } type ? Create(type, thrown) : null);
+        var own = thrown.IsPartial
+            ? null
+            : UserCode.OrDefault(() => ClassOf(thrown.Type, handler) is { } type ? Create(type, thrown) : null);
         if (own is not null && IsDeclared(own, handler)) return own;
 #pragma warning disable CA2201 // It stands for a class that this program does not have.
         return new ActorFailedException(
@@ -120,19 +121,4 @@ internal static class HandlerExceptions
     private static ByteString WriteAs<T>(T value) => UnsafeByteOperations.UnsafeWrap(Codec.Write(value));
 
     private static T ReadAs<T>(ByteString json) => Codec.Read<T>(new ReadOnlySequence<byte>(json.Memory));
-
-    private static bool Try(Action work)
-    {
-        try
-        {
-            work();
-            return true;
-        }
-#pragma warning disable CA1031 // The program's classes may throw anything, and the failure must still be answered.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return false;
-        }
-    }
 }

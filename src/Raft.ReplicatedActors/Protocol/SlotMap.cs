@@ -6,8 +6,8 @@ namespace Raft.ReplicatedActors.Protocol;
 /// </summary>
 internal sealed class SlotMap
 {
-    private readonly List<int> _firsts = [0];
-    private readonly List<long> _values = [0];
+    private List<int> _firsts = [0];
+    private List<long> _values = [0];
 
     public bool IsEmpty => _values is [0];
 
@@ -56,13 +56,15 @@ internal sealed class SlotMap
         }
     }
 
-    public SlotMap Copy()
+    public SlotMap Copy() => new() { _firsts = [.. _firsts], _values = [.. _values] };
+
+    /// <summary>Returns a raised copy, or this map if nothing would change.</summary>
+    public SlotMap Raised(SlotRange range, long value)
     {
-        var copy = new SlotMap();
-        copy._firsts.AddRange(_firsts.Skip(1));
-        copy._values.Clear();
-        copy._values.AddRange(_values);
-        return copy;
+        if (RunsIn(range).All(run => run.Value >= value)) return this;
+        var raised = Copy();
+        raised.Raise(range, value);
+        return raised;
     }
 
     /// <returns>Null for an empty map, which so takes no bytes.</returns>

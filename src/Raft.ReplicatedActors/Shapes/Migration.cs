@@ -42,10 +42,9 @@ internal sealed record Migration<TFrom, TTo>(Func<TFrom, TTo> Up, Func<TTo, TFro
             var again = codec.WriteState((TTo)Forward(Read(codec, earlier).State), unknown: null);
             if (again.Span.SequenceEqual(later.Span)) return earlier;
         }
-#pragma warning disable CA1031 // To throw is the plainest way to say that a state has no earlier form.
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
-#pragma warning restore CA1031
         {
+            // To throw is the plainest way to say that a state has no earlier form.
         }
 
         return null;

@@ -32,10 +32,9 @@ internal sealed class ShapeBuilder
             var root = builder.Add(type);
             return new Shape(root, builder._types.Count > 0 ? builder._types : null);
         }
-#pragma warning disable CA1031 // A type that JSON rejects fails where it is written or read, and must not stop a node here.
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
-#pragma warning restore CA1031
         {
+            // A type that JSON rejects fails where it is written or read, and must not stop a node here.
             return Shape.Unknown;
         }
     }
@@ -137,17 +136,7 @@ internal sealed class ShapeBuilder
         type.Texts = texts.Count > 0 ? texts : null;
     }
 
-    private static JsonElement Write(object value, Type type, JsonSerializerOptions options)
-    {
-        try
-        {
-            return JsonSerializer.SerializeToElement(value, options.GetTypeInfo(type));
-        }
-#pragma warning disable CA1031 // The program's converter may reject a member that it never stores.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return default;
-        }
-    }
+    /// <summary>The program's converter may reject a member that it never stores.</summary>
+    private static JsonElement Write(object value, Type type, JsonSerializerOptions options) =>
+        UserCode.OrDefault(() => JsonSerializer.SerializeToElement(value, options.GetTypeInfo(type)));
 }

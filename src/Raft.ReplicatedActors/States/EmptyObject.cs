@@ -13,10 +13,9 @@ internal readonly record struct EmptyObject(object? Value, string? Problem)
         {
             return new(JsonSerializer.Deserialize("{}"u8, options.GetTypeInfo(type)), Problem: null);
         }
-#pragma warning disable CA1031 // A constructor may reject what an empty object does not have.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // A constructor may reject what an empty object does not have.
             return new(Value: null, e is InvalidOperationException or NotSupportedException ? e.Message : null);
         }
     }

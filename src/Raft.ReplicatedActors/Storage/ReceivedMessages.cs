@@ -23,7 +23,7 @@ internal sealed class ReceivedMessages
     public bool IsNew(Call call)
     {
         if (call.Source.Length == 0) return true;
-        if (!_sources.TryGetValue(call.Source, out var source)) Add(call.Source, source = new Source());
+        var source = SourceOf(call.Source);
         return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
     }
 
@@ -68,17 +68,13 @@ internal sealed class ReceivedMessages
     {
         _sources.Clear();
         _ofGroup.Clear();
-        foreach (var source in state) Add(source.Source, new Source(source));
+        Import(state);
     }
 
     /// <summary>Adds what another group has received. What a sender has delivered, it has delivered to all groups.</summary>
     public void Import(IEnumerable<ReceivedFrom> state)
     {
-        foreach (var from in state)
-        {
-            if (_sources.TryGetValue(from.Source, out var source)) source.Import(from);
-            else Add(from.Source, new Source(from));
-        }
+        foreach (var from in state) SourceOf(from.Source).Import(from);
     }
 
     /// <summary>Returns the id of an effect; an empty one if the bytes are none.</summary>
@@ -86,12 +82,12 @@ internal sealed class ReceivedMessages
 
     private static string GroupOf(string source) => source.Split('@')[0];
 
-    private void Add(string name, Source source)
+    private Source SourceOf(string name)
     {
-        var group = GroupOf(name);
-        if (!_ofGroup.TryGetValue(group, out var same)) _ofGroup[group] = same = [];
-        same.Add(source);
-        _sources[name] = source;
+        if (_sources.TryGetValue(name, out var source)) return source;
+        if (!_ofGroup.TryGetValue(GroupOf(name), out var same)) _ofGroup[GroupOf(name)] = same = [];
+        same.Add(source = _sources[name] = new Source());
+        return source;
     }
 
     private sealed class Source
@@ -99,12 +95,6 @@ internal sealed class ReceivedMessages
         private readonly SortedSet<(long Due, Guid Effect)> _newest = [];
         private readonly DueSpans _delivered = new();
         private long _deliveredBefore;
-
-        public Source()
-        {
-        }
-
-        public Source(ReceivedFrom state) => Import(state);
 
         /// <summary>Only the id counts, because the log times of two clusters can't be compared.</summary>
         public bool Remembers(long due, ByteString effect) => _newest.Contains((due, IdOf(effect)));

@@ -43,7 +43,7 @@ internal sealed class SlotOwnership
     public void OnDetached(SlotMove move, ByteString data, TimeSpan time)
     {
         (Outgoing, HandoffData, HandoffAt, Moves) = (move, data, time, Moves + 1);
-        SetOwner(SlotRange.Of(move.Slots), move.Target);
+        Owners = Owners.Raised(SlotRange.Of(move.Slots), move.Target);
     }
 
     /// <summary>The target has these slots. It may say so late, when others are under way.</summary>
@@ -73,7 +73,7 @@ internal sealed class SlotOwnership
 
     public void OnArrived(SlotRange slots)
     {
-        SetOwner(slots, Group!.Value);
+        Owners = Owners.Raised(slots, Group!.Value);
         _sinceCutoff.Raise(slots, 1);
     }
 
@@ -105,12 +105,5 @@ internal sealed class SlotOwnership
         _sinceCutoff = SlotMap.Of(stored?.SinceCutoff);
         _incoming.Clear();
         foreach (var part in stored?.Incoming ?? []) Stage(part);
-    }
-
-    private void SetOwner(SlotRange slots, int owner)
-    {
-        var owners = Owners.Copy();
-        owners.Raise(slots, owner);
-        Owners = owners;
     }
 }

@@ -52,10 +52,9 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         {
             RunNext();
         }
-#pragma warning disable CA1031 // An async void method throws here. Elsewhere that would end the process.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // An async void method throws here. Elsewhere that would end the process.
             job.Scheduler.OnFailure(e, job.Key);
         }
 
@@ -113,10 +112,9 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         {
             callback(state);
         }
-#pragma warning disable CA1031 // An async void method throws here, for example when it uses the context too late.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // An async void method throws here, for example when it uses the context too late.
             job.Scheduler.OnFailure(e, job.Key);
         }
 

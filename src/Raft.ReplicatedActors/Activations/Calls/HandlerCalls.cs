@@ -181,8 +181,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
         var kind = job.Catalog.KindOf(Callee<TActor>.Type);
-        var call = kind.CallOf(job.Catalog.Codec, name, message);
-        job.Catalog.Shapes.AddText(job.Catalog.Shapes.AddId(call));
+        var call = job.Catalog.CallOf(kind, name, message, key);
         return job.Host.Filters is { IsEmpty: false } filters
             ? this.CallThroughAsync(filters, kind.Describe(name, message), call, key, consistency, stop)
             : CallAsync(call.InRequest(), key, consistency, stop);

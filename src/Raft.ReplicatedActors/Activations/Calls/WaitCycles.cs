@@ -80,10 +80,9 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
                 && await IsUnchangedAsync(path).ConfigureAwait(false))
                 cycle = path;
         }
-#pragma warning disable CA1031 // A group that can't answer, or has an earlier release, leaves the cycle to the time limit.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // A group that can't answer, or has an earlier release, leaves the cycle to the time limit.
             cycle = null;
         }
 

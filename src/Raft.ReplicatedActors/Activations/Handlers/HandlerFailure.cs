@@ -46,18 +46,6 @@ internal static class HandlerFailure
     }
 
     /// <summary>Whether the message can be read. The type of an exception does not tell: a handler may throw any.</summary>
-    private static bool IsReadable(HandlerJob job)
-    {
-        try
-        {
-            job.Handler.Decode(job.Catalog.Codec, job.Call.Message.Memory);
-            return true;
-        }
-#pragma warning disable CA1031 // The user's codec or constructor may throw anything.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return false;
-        }
-    }
+    private static bool IsReadable(HandlerJob job) =>
+        UserCode.Succeeds(() => job.Handler.Decode(job.Catalog.Codec, job.Call.Message.Memory));
 }

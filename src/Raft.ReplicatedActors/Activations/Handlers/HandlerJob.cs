@@ -146,6 +146,8 @@ internal abstract class HandlerJob(
     /// <summary>The calls of an asynchronous handler; null for another one.</summary>
     public HandlerCalls? Calls => Volatile.Read(ref _calls);
 
+    IActorClient? IHandlerScope.Calls => Calls;
+
     /// <summary>The exception may end in a task that nobody awaits, so the handler fails with it too.</summary>
     public IActorClient Actors
     {
@@ -207,10 +209,9 @@ internal abstract class HandlerJob(
             instance!.TakeInherited();
             handled = Finish(instance, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded()));
         }
-#pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything.
             handled = HandlerFailure.Of(this, e);
         }
 
@@ -280,23 +281,16 @@ internal abstract class HandlerJob(
         try
         {
             Span = HandlerAmbience.Enter(this, Trace);
-            if (Handler.IsAsynchronous)
-            {
-                var calls = new HandlerCalls(this);
-                Interlocked.Exchange(ref _calls, calls);
-                AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
-            }
-
+            if (Handler.IsAsynchronous) Interlocked.Exchange(ref _calls, new HandlerCalls(this));
             if (!RunsOnlyFilters) Activate(ref instance);
             var result = scheduler.Host.Filters.IsEmpty
                 ? await HandleAsync(instance).ConfigureAwait(true)
                 : await FilterAsync(instance).ConfigureAwait(true);
             handled = instance is null ? new Handled(Outcomes.Done(result)) : Finish(instance, result);
         }
-#pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything.
             handled = HandlerFailure.Of(this, e);
         }
 

@@ -38,10 +38,9 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
             if (next is not null) (next.IsSuccessor, next.Inherited) = (true, kept);
             return new(next, Sentence(job, lost, "its object and its scoped services are replaced"));
         }
-#pragma warning disable CA1031 // The user's code may throw anything. The next command then gets a new object.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything. The next command then gets a new object.
             return new(Next: null, Sentence(job, factory.NotStored, "the command had made a change that can't be stored"));
         }
     }

@@ -92,10 +92,9 @@ internal sealed class ReplayedCalls(
             actor.OnChangedField = OnUnstoredField;
             actor.Save(catalog.Codec);
         }
-#pragma warning disable CA1031 // The user's code may throw anything, and nodes of release 0.2 don't run this.
         catch (Exception e)
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything, and nodes of release 0.2 don't run this.
             OnWouldFail(e.Message);
         }
     }
@@ -126,10 +125,9 @@ internal sealed class ReplayedCalls(
         {
             return Outcomes.Refused(e.Message);
         }
-#pragma warning disable CA1031 // The user's code may throw anything. A lack of memory, however, is this node's alone.
         catch (Exception e) when (e is not (OutOfMemoryException or InsufficientExecutionStackException))
-#pragma warning restore CA1031
         {
+            // The user's code may throw anything. A lack of memory, however, is this node's alone.
             onFailure(e, key);
             return Outcomes.Failed(kind.Name, e);
         }

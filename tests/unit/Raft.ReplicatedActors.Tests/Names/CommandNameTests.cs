@@ -92,6 +92,20 @@ public sealed class CommandNameTests : IDisposable
     }
 
     [Fact]
+    public async Task A_command_that_a_handler_awaits_is_refused_by_a_build_that_has_only_a_namesake()
+    {
+        var receiver = Deploy(actors => actors.Add<SmallTenant>());
+        using var caller = new Bank(actors => actors.Add<Tenant>().Add<UserRelayer>(), decides: true, groups: [receiver]);
+        var relay = caller.Catalog.NewCommand();
+        relay.Call = caller.Catalog.CallOf(caller.Catalog.KindOf(typeof(UserRelayer)), "r", new Relay(), key: null);
+
+        var outcome = Outcome.Parser.ParseFrom((await caller.ProposeAsync(relay.ToByteArray(), default)).Result.Span);
+
+        Assert.Empty(await LinesAsync<SmallTenant>(receiver));
+        Assert.Contains(typeof(User).FullName!, $"{outcome}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Instantiations_of_a_generic_actor_are_different_kinds()
     {
         var bank = Deploy(actors => actors.Add<Shelf<Order>>().Add<Shelf<Order[]>>().Add<Shelf<User>>());
@@ -160,6 +174,11 @@ public sealed class CommandNameTests : IDisposable
         public void Handle(Orders.Open open) => State.Add("open order");
 
         public List<string> Handle(GetLines query) => State;
+    }
+
+    public sealed class UserRelayer : ReplicatedActor<List<string>>
+    {
+        public Task Handle(Relay relay, ActorContext context) => context.Get<Tenant>("t").TellAsync(new Put<User>(Tenant.User));
     }
 
     public sealed class Relayer<TTenant>(Func<Task> wait) : ReplicatedActor<List<string>>
