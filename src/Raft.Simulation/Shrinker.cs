@@ -18,6 +18,7 @@ internal sealed class Shrinker(RunPlan original, RunResult originalRun, Cancella
     private int _runs;
 
     private bool MayRun => _runs < MaxRuns && !cancellation.IsCancellationRequested;
+
     /// <returns>The smallest plan found, and its run.</returns>
     public static (RunPlan Plan, RunResult Result) Shrink(
         RunPlan plan, RunResult failure, CancellationToken cancellationToken)

@@ -70,7 +70,6 @@ internal sealed class OperationBatcher(Func<Command, Task<Results>> propose, Act
         }
         catch (Exception e)
         {
-            // The callers get it.
             // What has waited as long would only fail later, each batch after a timeout of its own.
             foreach (var waiting in batch.Concat(TakeUpTo(newest))) waiting.TrySetException(e);
         }

@@ -62,7 +62,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
             source = await group.GetStatusAsync(answerTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);
             if (source.CommitIndex < needed) continue;
 
-            // A snapshot that was under way already can be too old.
+            // A node of an earlier release may answer with a snapshot that was under way already, and is too old.
             var taken = await group.WaitForSnapshotAsync(answerTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);
             if (taken.Index >= needed) return;
         }

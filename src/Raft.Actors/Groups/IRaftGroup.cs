@@ -113,10 +113,10 @@ public interface IRaftGroup
         MembersChange change, TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>Makes a node take a snapshot of its state and drop the entries that the snapshot replaces (Raft §7).</summary>
-    /// <param name="timeout">The time to wait until the snapshot is on disk; a large state takes a while.</param>
+    /// <param name="timeout">The time to wait until the snapshot is on disk, after any that is under way.</param>
     /// <param name="node">The node, as for <see cref="GetStatusAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting, not the snapshot.</param>
-    /// <returns>The node's newest snapshot, which is on its disk.</returns>
+    /// <returns>The node's newest snapshot, which is on its disk and has every write that the node had answered.</returns>
     /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="SnapshotRefusedException">The node took no snapshot.</exception>

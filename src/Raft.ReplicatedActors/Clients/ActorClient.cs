@@ -46,6 +46,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>What sends the calls of the asynchronous handler that uses this client; null if there is none.</summary>
     private IActorCalls? OfHandler =>
         RunningHandler.Current is { } running && running.Owns(this) ? (IActorCalls?)running.Calls : null;
+
     public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => AwaitAsync<TActor, TResult>(name, command, key, consistency: null, cancellationToken);

@@ -184,6 +184,7 @@ public sealed partial class SimulatedCluster : IDisposable
     internal SimulatedGroup Group => _group;
 
     internal ScenarioClient Client => _client;
+
     /// <summary>Why a node last halted; null if it never did.</summary>
     internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
 

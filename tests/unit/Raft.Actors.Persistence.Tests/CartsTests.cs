@@ -24,9 +24,16 @@ public sealed class CartsTests
 
         async Task<string[]> AddAsync(string url, int cart, string item)
         {
-            using var answer = await ServiceProcesses.AgainAsync(
-                [url], to => http.PutAsync($"{to}/carts/c{cart}/{item}", null, patience.Token), patience.Token);
-            return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<string[]>(patience.Token))!;
+            try
+            {
+                using var answer = await ServiceProcesses.AgainAsync(
+                    [url], to => http.PutAsync($"{to}/carts/c{cart}/{item}", null, patience.Token), patience.Token);
+                return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<string[]>(patience.Token))!;
+            }
+            catch (OperationCanceledException e)
+            {
+                throw new TimeoutException($"Cart {cart} did not take {item}.\n{string.Join('\n', service.Log)}", e);
+            }
         }
     }
 }

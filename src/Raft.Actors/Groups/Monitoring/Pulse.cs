@@ -29,7 +29,7 @@ internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
     /// <returns>Why the actor is dead, as a sentence; null if it is alive or that is not certain yet.</returns>
     public async Task<string?> WhyDeadAsync(TimeSpan now)
     {
-        // After a timeout, the answer may still arrive.
+        // A ping that fails counts as silence. After a timeout, the answer may still arrive.
         await Ping(now).WaitAsync(Wait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_changes)
         {

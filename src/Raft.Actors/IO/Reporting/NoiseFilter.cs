@@ -35,9 +35,9 @@ internal sealed partial class NoiseFilter : LogFilterBase
     /// <summary>With filters of sources alone, Akka.NET would print messages without time, level and source.</summary>
     public override LogFilterType FilterType => LogFilterType.Content;
 
-    /// <summary>The filter of an ActorSystem; null if the application has replaced the filters after <c>WithRaft</c>.</summary>
+    /// <summary>The filter of an ActorSystem; null in a client, and if the application has replaced the filters.</summary>
     public static NoiseFilter? Of(ActorSystem system) =>
-        system.Settings.Setup.Get<LogFilterSetup>().Value.Filters.OfType<NoiseFilter>().FirstOrDefault();
+        system.Settings.Setup.Get<LogFilterSetup>().GetOrElse(null!)?.Filters.OfType<NoiseFilter>().FirstOrDefault();
 
     /// <summary>Connects the filter to its ActorSystem, which is created after it.</summary>
     /// <param name="isPeer">Whether another node of a group, or a client, has an address.</param>

@@ -23,21 +23,21 @@ internal static class ClusterRule
     }
 
     private static Finding IsForeign(
-        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own,
-        SettingNames names) => Subject.About(node.NodeId).Problem(
-        $"{node.NodeId} at {address} belongs to cluster {node.ClusterId}, but {Names(own)} "
-        + $"{(own.Length > 1 ? "belong" : "belongs")} to cluster {cluster}.",
-        node.ClusterId.IsSiblingOf(cluster)
-            ? "The service was recovered on both sides of a partition, and each side takes writes that the other lacks. "
-                + "Choose one, stop the other and keep a copy of its folders, and start its processes empty "
-                + "(docs/operate/lost-majority.md)."
-        : node.ClusterId.Supersedes(cluster) || cluster.Supersedes(node.ClusterId)
-            ? "A recovery has replaced the older of the two. Its processes join the newer one by themselves once that has "
-                + "a leader."
-        : $"The two clusters reject each other's requests. Find out which process listens at {address}, and correct the address "
-        + $"of {node.NodeId} in {names.Members} or {names.Seeds}: on these nodes if the process belongs to another "
-        + $"cluster, on {node.NodeId} if it was started with the wrong addresses. Keep its data: it holds writes that the other "
-        + "cluster has acknowledged.");
+        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own, SettingNames names) =>
+        Subject.About(node.NodeId).Problem(
+            $"{node.NodeId} at {address} belongs to cluster {node.ClusterId}, but {Names(own)} "
+            + $"{(own.Length > 1 ? "belong" : "belongs")} to cluster {cluster}.",
+            node.ClusterId.IsSiblingOf(cluster)
+                ? "The service was recovered on both sides of a partition, and each side takes writes that the other lacks. "
+                    + "Choose one, stop the other and keep a copy of its folders, and start its processes empty "
+                    + "(docs/operate/lost-majority.md)."
+            : node.ClusterId.Supersedes(cluster) || cluster.Supersedes(node.ClusterId)
+                ? "A recovery has replaced the older of the two. Its processes join the newer one by themselves once that has "
+                    + "a leader."
+            : $"The two clusters reject each other's requests. Find out which process listens at {address}, and correct the "
+            + $"address of {node.NodeId} in {names.Members} or {names.Seeds}: on these nodes if the process belongs to another "
+            + $"cluster, on {node.NodeId} if it was started with the wrong addresses. Keep its data: it holds writes that the "
+            + "other cluster has acknowledged.");
 
     private static IEnumerable<Finding> Members(NodeStatus[] own, SettingNames names)
     {

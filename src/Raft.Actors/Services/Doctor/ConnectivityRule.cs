@@ -30,8 +30,7 @@ internal static class ConnectivityRule
         if (facts.Members.Count == 0 && facts.Expected > facts.Nodes.Count) findings.Add(Missing(facts));
         if (findings.Count == 0 && names.Length > 1)
             findings.Add(Subject.Ok(
-                "All nodes reach each other, with a round trip of at most "
-                    + $"{Readable.Duration(Slowest(facts))}."));
+                $"All nodes reach each other, with a round trip of at most {Readable.Duration(Slowest(facts))}."));
         return findings;
     }
 

@@ -33,8 +33,7 @@ internal static class DiskRule
         if (disk.Problem is { } problem)
             yield return Subject.About(node.NodeId).Problem(
                 $"{node.NodeId}: {problem}",
-                "It serves reads and recovers automatically once its disk "
-                    + "accepts writes again. Check its log.");
+                "It serves reads and recovers automatically once its disk accepts writes again. Check its log.");
         if (disk.JournalDamage is { } damage)
             yield return Subject.About(node.NodeId).Problem(
                 $"The journal of {node.NodeId} is damaged: {damage}.", DamagedJournal.WhileRunning(node.NodeId));

@@ -18,8 +18,7 @@ internal static class MembersRule
         else if (well >= facts.Majority && facts.Members.Count > 1) findings.Add(Tolerance(facts, well));
         if (facts.Members.Count == 1)
             findings.Add(Subject.Note(
-                "The group has one member. While it is down, the group is "
-                    + "unavailable.",
+                "The group has one member. While it is down, the group is unavailable.",
                 "A group of three members tolerates the failure of one."));
         return findings;
     }
@@ -62,8 +61,6 @@ internal static class MembersRule
         return spare > 0
             ? Subject.Ok($"{what}, so {spare} more may fail.")
             : Subject.Warning(
-                $"{what}: one more failure stops writes.",
-                "Start the missing members again, "
-                    + "with their data.");
+                $"{what}: one more failure stops writes.", "Start the missing members again, with their data.");
     }
 }

@@ -39,8 +39,7 @@ internal static class Preloading
         }
         catch (Exception)
         {
-            // Whatever it is, it must not end the process from here.
-            // The remaining steps only save time.
+            // The remaining steps only save time, so no failure may end the process.
         }
     }
 }

@@ -45,7 +45,7 @@ internal sealed class BackedUpGroup(SimulatedGroup group, BackupOperator holder)
         var (needed, (node, _)) = (group.Observer.Committed, await FindLeaderAsync(default).ConfigureAwait(false));
         var taken = await AskAsync<SnapshotTaken>(node, new TakeSnapshot(), ProtocolStep.BackupSnapshotTaken)
             .ConfigureAwait(false);
-        if (taken.Index < needed) throw new SnapshotRefusedException("The snapshot was under way already.");
+        if (taken.Index < needed) throw new SnapshotRefusedException("The node has not learnt of the last commit.");
         var (index, header, bytes) = (LogIndex.Zero, default(SnapshotBytes), new List<byte>());
         while (header is null || bytes.Count < header.Length)
         {

@@ -20,6 +20,7 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
     private readonly WorkloadRule _parking = new("parked messages stay", group);
     private readonly WorkloadRule _copies = new("messages arrive as they were sent", group);
     private readonly WorkloadRule _states = new("no state is misread", group);
+
     /// <summary>All mail that was sent, in that order.</summary>
     private readonly OrderedDictionary<Mail, Fate> _sent = [];
     private readonly Dictionary<string, Fate> _chores = [];
@@ -116,7 +117,7 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
         }
     }
 
-    public void OnStep(string key, Step step, SetChore chore)
+    private void OnStep(string key, Step step, SetChore chore)
     {
         if (step.Part == Parts.Own)
         {

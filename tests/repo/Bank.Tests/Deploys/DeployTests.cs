@@ -61,8 +61,8 @@ public sealed class DeployTests : IDisposable
         var before = await AgreedAsync("Shelf/top");
         var hang = SendAsync("stuck", new Misplace("hang"));
         Assert.Matches(@"^ActorFailed.*_seen.*\[NotStored\]", await SendAsync("top", new Misplace("actor")));
-        Assert.Matches(@"^ActorFailed.*ShelfState\.Thing.*JsonDerivedType", await SendAsync("top", new Misplace("derived")));
-        Assert.Matches(@"^ActorFailed.*ShelfState\.Anything.*JsonElement", await SendAsync("top", new Misplace("object")));
+        Assert.Matches(@"^ActorFailed.*State\.Thing.*JsonDerivedType", await SendAsync("top", new Misplace("derived")));
+        Assert.Matches(@"^ActorFailed.*State\.Anything.*JsonElement", await SendAsync("top", new Misplace("object")));
         Assert.False(hang.IsCompleted);
         Assert.Matches("^ActorFailed.*HandlerTimeout", await hang);
         Assert.Equal("x 1 x", await SendAsync("stuck", new Put("x")));

@@ -131,6 +131,18 @@ public sealed class GuestTests : IDisposable
         Assert.DoesNotContain(_log.All, line => line.Contains("Remoting started", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task What_the_ActorSystem_of_a_client_logs_reaches_the_application()
+    {
+        var builder = Service.Builder(_root, "Production", "Contacts=n1=127.0.0.1:1", "Tls=false");
+        builder.Logging.AddProvider(_log);
+        await using var client = await Service.StartAsync(builder.UseRaft().Build());
+
+        Akka.Event.LoggingExtensions.Warning(client.Get<Akka.Actor.ActorSystem>().Log, "a line of the client");
+
+        Assert.EndsWith("a line of the client", await _log.WithAsync("of the client"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("Akka=Error", false)]
     [InlineData("Akka.Actor.ActorSystem=Error", false)]

@@ -21,6 +21,8 @@ public sealed class PortingTests
 
         Task<int> Add(ICounter counter, bool bumps);
 
+        Task<int> TellAndAdd(ICounter counter, bool bumps);
+
         [ReadOnly]
         Task<string> Show();
     }
@@ -148,6 +150,19 @@ public sealed class PortingTests
         });
 
     [Fact]
+    public void A_Tell_leaves_with_the_commit_so_a_one_way_call_after_it_cannot_go_ahead() => Host().Test(async test =>
+    {
+        var (ann, counter) = (test.Actors.Get<IProfile>("ann"), test.Actors.Get<ICounter>("c"));
+
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => ann.TellAndAdd(counter, bumps: true));
+        Assert.Equal(10, await ann.TellAndAdd(counter, bumps: false));
+        await test.SettleAsync();
+
+        Assert.Contains("Await the command first.", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(110, await counter.Count());
+    });
+
+    [Fact]
     public void A_subscriber_of_a_base_class_gets_derived_events_whole() => Host().Test(async test =>
     {
         var (ann, bob) = (test.Actors.Get<IProfile>("ann"), test.Actors.Get<IProfile>("bob"));
@@ -200,6 +215,12 @@ public sealed class PortingTests
         {
             if (bumps) await counter.Bump();
             return await counter.Add(10);
+        }
+
+        public Task<int> TellAndAdd(ICounter counter, bool bumps)
+        {
+            Context.Tell(counter, other => other.Add(100));
+            return Add(counter, bumps);
         }
 
         public async Task<string> Show() => $"{Context.Exists} {State ?? "null"}";
