@@ -13,7 +13,7 @@ namespace Raft.Actors.Tests.StateMachines;
 /// <summary>A committer with plenty of memory, whose node is the test.</summary>
 public sealed class StoreCommitterTests : PatientTestKit
 {
-    private const int LongTail = EmptyStore.LongTail;
+    private const int LongTail = FakeStore.LongTail;
 
     private readonly IActorRef _machine;
 
@@ -73,7 +73,7 @@ public sealed class StoreCommitterTests : PatientTestKit
             var (tables, index) = (new StateTables(), 0L);
             var rows = tables.Add(1, new RowFormat<int>(static (_, _, _) => { }, static _ => 0, static size => size));
             var state = new StoredState(tables, rows.Capture, _ => { }, _ => { });
-            var committer = new StoreCommitter(state, new StoreSetup(new EmptyStore(), FirstId: 1, AfterBytes: 1), Context)
+            var committer = new StoreCommitter(state, new StoreSetup(new FakeStore(), FirstId: 1, AfterBytes: 1), Context)
             {
                 Sessions = _ => new SessionsState(TimeSpan.Zero, SessionLimits.Default, [], []),
                 Ended = () => { },

@@ -10,7 +10,7 @@ namespace Raft.Actors.Tests.StateMachines;
 
 public sealed class StoreUpkeepTests : PatientTestKit
 {
-    private readonly EmptyStore _store = new();
+    private readonly FakeStore _store = new();
     private readonly StoreRoom _room;
     private readonly StoreUpkeep _upkeep;
 

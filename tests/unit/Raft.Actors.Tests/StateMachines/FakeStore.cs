@@ -3,16 +3,20 @@ using Raft.Actors.Stores;
 
 namespace Raft.Actors.Tests.StateMachines;
 
-/// <summary>A folder, and its one store, which drops what it gets.</summary>
-internal sealed class EmptyStore : IStoreFolder, IOrderedStore, IStoreView
+/// <summary>A folder, and its one store, whose rows are in memory. A view sees later commits, too.</summary>
+internal sealed class FakeStore : IStoreFolder, IOrderedStore, IStoreView
 {
     public const int LongTail = 10_000;
+
+    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
+
+    private readonly SortedDictionary<byte[], byte[]> _rows = new(ByBytes);
 
     public bool IsDurable => true;
 
     public string? WhyUnusable => null;
 
-    public long BufferBytes => long.MaxValue;
+    public long BufferBytes { get; init; } = long.MaxValue;
 
     public long TailBytes => LongTail;
 
@@ -63,12 +67,23 @@ internal sealed class EmptyStore : IStoreFolder, IOrderedStore, IStoreView
 
     public IStoreView OpenView() => this;
 
-    public byte[]? Get(byte[] key) => null;
+    public byte[]? Get(byte[] key) => _rows.GetValueOrDefault(key);
 
-    public StorePage Scan(StoreScan scan) => new([], Rest: null);
+    public StorePage Scan(StoreScan scan)
+    {
+        var range = _rows
+            .Where(row => ByBytes.Compare(row.Key, scan.From) >= 0 && ByBytes.Compare(row.Key, scan.Before) < 0)
+            .Select(row => new StoreRow(row.Key, row.Value));
+        return scan.PageOf(scan.IsDescending ? range.Reverse() : range);
+    }
 
     public void Commit(IEnumerable<StoreChange> changes)
     {
+        foreach (var (key, value) in changes.ToList())
+        {
+            if (value is null) _rows.Remove(key);
+            else _rows[key] = value;
+        }
     }
 
     public void Reclaim()
