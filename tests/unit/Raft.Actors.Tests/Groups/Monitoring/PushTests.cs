@@ -41,9 +41,13 @@ public sealed class PushTests : IAsyncLifetime
     public async Task A_new_leader_is_pushed_to_a_process_that_gets_no_answer_from_anybody()
     {
         using var timeout = new CancellationTokenSource(Patience);
-        var monitor = RaftMonitor.Start(
-            _systems[2], "deaf", new GroupId("default"), _ => Task.FromResult<IReadOnlyList<NodeView>>([]));
+        var poll = Task.FromResult<IReadOnlyList<NodeView>>([]);
+        var monitor = RaftMonitor.Start(_systems[2], "deaf", new GroupId("default"), _ => Volatile.Read(ref poll));
         await using var changes = monitor.WatchAsync(timeout.Token).GetAsyncEnumerator(timeout.Token);
+        await changes.MoveNextAsync();
+
+        // A watch begins after a poll. Later ones must not end: a poll without nodes makes the monitor forget their roles.
+        Volatile.Write(ref poll, new TaskCompletionSource<IReadOnlyList<NodeView>>().Task);
         await using var client = _groups[0].CreateClient();
         while (monitor.Current.Nodes.Count(node => node.Status is not null) < 2 || LeaderIn(monitor.Current) is null)
         {
