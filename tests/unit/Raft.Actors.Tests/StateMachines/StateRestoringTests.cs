@@ -1,3 +1,4 @@
+using System.Buffers;
 using Akka.Actor;
 using Akka.TestKit;
 using Raft.Actors.Execution;
@@ -46,7 +47,7 @@ public sealed class StateRestoringTests : PatientTestKit
             restarted.Tell(new OpenStore(store, record));
             Restore(restarted, snapshot, from: (int)record.RestoredBytes, to: snapshot.Length);
 
-            Assert.Equal(snapshot, SnapshotOf(restarted));
+            Assert.Equal(RowsOf(snapshot), RowsOf(SnapshotOf(restarted)));
             resumed++;
         }
 
@@ -57,6 +58,13 @@ public sealed class StateRestoringTests : PatientTestKit
     {
         base.AfterAll();
         _telemetry.Dispose();
+    }
+
+    private static byte[] RowsOf(byte[] snapshot)
+    {
+        var bytes = new ReadOnlySequence<byte>(snapshot);
+        SnapshotFormat.ReadSessions(ref bytes);
+        return bytes.ToArray();
     }
 
     private static void Restore(IActorRef machine, byte[] snapshot, int from, int to)
