@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -11,6 +10,7 @@ namespace Raft.Hosting;
 internal static class ForgottenData
 {
     private const string JournalFile = "journal.db";
+    private const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
 
     public static bool HasSqliteJournal(string folder) => File.Exists(Path.Combine(folder, JournalFile));
 
@@ -28,7 +28,7 @@ internal static class ForgottenData
         if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasSqliteJournal) is { } other)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
-                + $"{Path.GetFileName(other)}; or to begin empty, choose another Raft:Data.");
+                + $"{Path.GetFileName(other)}; {ToBeginEmpty}");
     }
 
     /// <summary>A sole node grows into a cluster only under its own name. Members with other names would begin empty.</summary>
@@ -42,27 +42,35 @@ internal static class ForgottenData
                 .ToArray() is [First])
             throw new RaftConfigurationException(
                 $"{settings.Data} has the journal of {First}, which Raft:Members does not name. To keep its data, call one "
-                + $"member {First}; or to begin empty, choose another Raft:Data.");
+                + $"member {First}; {ToBeginEmpty}");
     }
 
-    /// <summary>Returns a sentence if the journal has no group of the actors, but a set that the program lacks.</summary>
+    /// <summary>
+    /// Returns a sentence if the journal has no group of the actors but a set that the program lacks, or has only groups that the
+    /// program lacks.
+    /// </summary>
     /// <param name="system">The ActorSystem, whose groups have not started.</param>
-    /// <param name="journal">Its journal.</param>
-    /// <param name="actors">The name of the actors' groups.</param>
-    public static string? WhyActorsAreOverlooked(ActorSystem system, IReportingJournal journal, string actors)
+    /// <param name="actors">The name of the actors' groups; null if there are none.</param>
+    public static string? WhyGroupsAreOverlooked(ActorSystem system, string? actors)
     {
-        if (JournalSetup.FolderOf(system) is not { } folder) return null;
-        var numbered = new Regex($"^(?:[^/]+/|raft-)((.+)-[0-9]+)[-/]{Regex.Escape(Path.GetFileName(folder))}$");
-        var stored = journal.Names.Select(name => numbered.Match(name)).Where(match => match.Success)
-            .Select(match => (Group: match.Groups[1].Value, Set: match.Groups[2].Value)).Order().ToArray();
-        var hosted = system.Settings.Setup.Get<RaftSetup>().Value;
-
         // Groups that are created at run time have any names.
-        if (hosted.Kinds is { Count: > 0 } || stored.Any(one => one.Set == actors)) return null;
-        var lacking = stored.Where(one => !hosted.Groups.Any(group => group.Id.Value == one.Group || group.Set?.Name == one.Set));
-        return lacking.Select(one => one.Set).FirstOrDefault() is { } name
-            ? $"{folder} has the groups of '{name}', and none of '{actors}'. Set Raft:Actors:Name to {name}; or to begin empty, "
-                + "choose another Raft:Data."
+        if (JournalSetup.FolderOf(system) is not { } folder
+            || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: { Kinds: not { Count: > 0 } } hosted })
+            return null;
+        var stored = JournalSetup.GroupsOf(system, Path.GetFileName(folder));
+        var lacking = stored.Where(name => !hosted.Groups.Any(group => group.Id.Value == name || IsOf(group.Set?.Name, name)));
+        var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
+        if (actors is not null && set is not null && !stored.Any(name => IsOf(actors, name)))
+            return $"{folder} has the groups of '{set}', and none of '{actors}'. Set Raft:Actors:Name to {set}; {ToBeginEmpty}";
+
+        // With a system group, a node has replicas of only some groups.
+        return stored.Length > 0 && lacking.Count() == stored.Length && !stored.Contains(RaftGroups.SystemGroup)
+            ? $"{folder} has the group '{stored[0]}', and none that the program names. Give the group that name; {ToBeginEmpty}"
             : null;
     }
+
+    private static bool IsOf(string? set, string group) => set is not null && SetOf(group) == set;
+
+    private static string? SetOf(string group) =>
+        group.LastIndexOf('-') is > 0 and var dash && uint.TryParse(group.AsSpan(dash + 1), out _) ? group[..dash] : null;
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Remote;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -108,15 +109,14 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             _ = provider.GetRequiredService<AkkaConfigurationBuilder>();
             if (!isConfigured())
                 throw new RaftConfigurationException("AddAkka has replaced the ActorSystem of UseRaft. Call AddAkka first.");
-            var started = provider.GetRequiredService<ActorSystem>();
+            var started = Start(provider);
             var settings = BuiltSettings.Of(provider);
             var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category);
             foreach (var warning in settings.Warnings) log.Doubtful(warning);
-            var journal = JournalSetup.JournalOf(started);
+            JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
             PrivateFolder.MarkKeys(settings.OwnCertificates);
-            if (journal is null || raft.ActorsNameIn(settings) is not { } actors) return;
-            if (ForgottenData.WhyActorsAreOverlooked(started, journal, actors) is not { } why) return;
+            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings)) is not { } why) return;
 
             // The journal is closed in order, and its folder is free for the next start.
             started.Terminate().GetAwaiter().GetResult();
@@ -126,5 +126,18 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        private static ActorSystem Start(IServiceProvider provider)
+        {
+            try
+            {
+                return provider.GetRequiredService<ActorSystem>();
+            }
+            catch (AggregateException e) when (e.GetBaseException() is RemoteTransportException failed)
+            {
+                throw new RaftConfigurationException(
+                    $"Raft can't listen for the other nodes. Free its address, or give it another one. {failed.Message}", failed);
+            }
+        }
     }
 }

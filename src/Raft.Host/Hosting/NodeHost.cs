@@ -3,6 +3,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Inspection;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Joining;
@@ -97,6 +98,11 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <exception cref="RaftConfigurationException">A setting is invalid.</exception>
     public async Task StartAsync(RaftOptions? settings = null)
     {
+        if (JournalSetup.GroupsOf(_system, _data.Node.Value) is [var stored, ..] all && !all.Contains(_groupId.Value))
+            throw new RaftConfigurationException(
+                $"The data folder {_data.Folder} has the group '{stored}', and not '{_groupId}'. Set RAFT_GROUP to {stored}; "
+                + "or to begin empty, choose another RAFT_DATA.");
+
         // The section of the group overrides raft, even as a fallback.
         if (settings is not null) _system.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
         RoleHooks.Start(_system, _options.Hooks, _groupId, _data.Node);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Raft.Actors.Configuration;
@@ -23,6 +24,15 @@ internal sealed class JournalSetup(Func<ActorSystem, IReportingJournal> open, st
         system.Settings.Setup.Get<JournalSetup>() is { HasValue: true } setup
             ? system.GetOrAdd(setup.Value.OpenLater).Journal.Value
             : null;
+
+    /// <summary>Returns the groups of which a system's journal has had a node, in order. Ask before a node starts.</summary>
+    /// <exception cref="RaftConfigurationException">The journal can't be opened.</exception>
+    public static string[] GroupsOf(ActorSystem system, string node)
+    {
+        var persistenceId = new Regex($"^(?:[^/]+/|raft-)(.+)[-/]{Regex.Escape(node)}$");
+        var matches = (JournalOf(system)?.Names ?? []).Select(name => persistenceId.Match(name));
+        return [.. matches.Where(match => match.Success).Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal)];
+    }
 
     private Opened OpenLater(ActorSystem system) => new(new Lazy<IReportingJournal>(() => open(system)));
 

@@ -129,6 +129,18 @@ public class BadStartTests
     }
 
     [Fact]
+    public async Task A_data_folder_of_another_group_is_refused_and_stays_usable()
+    {
+        using var data = new TempFolder();
+        await (await Runner.StartNodeAsync(Node(data))).DisposeAsync();
+        var other = Node(data, ("RAFT_GROUP", "other"));
+
+        await ExpectAsync(BadUsage, "has the group 'default', and not 'other'. Set RAFT_GROUP to default;", ["node"], other);
+
+        await using var again = await Runner.StartNodeAsync(Node(data));
+    }
+
+    [Fact]
     public async Task A_node_whose_journal_is_gone_starts_on_a_new_one()
     {
         using var data = new TempFolder();
