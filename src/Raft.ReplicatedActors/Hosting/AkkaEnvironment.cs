@@ -53,6 +53,7 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     public void Stop(string why)
     {
         ActorLog.WrongOptions(Log, actors.Name, why);
+        Environment.ExitCode = RaftConfigurationException.ExitCode;
         Services.GetService<IHostApplicationLifetime>()?.StopApplication();
     }
 

@@ -8,16 +8,18 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>
 /// The groups that a program names although its service may not have them (<see cref="NamedSet.HasOptionalGroups"/>), and of
-/// which the process's journal knows nothing. They don't start with the process (docs/design/actors.md).
+/// which the process's journal knows nothing. They don't start with the process (docs/design/actors.md). Nor do those that a
+/// wrong number would add to a journal with one group: a later start would take their journals for proof of that number.
 /// </summary>
 internal sealed class OptionalGroups
 {
     private readonly ILookup<NamedSet, NamedGroup> _bySet;
 
-    public OptionalGroups(ActorSystem system, RaftSetup setup)
+    public OptionalGroups(ActorSystem system, RaftSetup setup, Func<GroupId, bool> isFixed)
     {
-        var sets = setup.Groups.Where(group => group.Set?.HasOptionalGroups == true && PlacedSet.NumberOf(group.Id.Value) > 0)
-            .GroupBy(group => group.Set!)
+        bool IsOptional(NamedGroup group) => group.Set is { } set && PlacedSet.NumberOf(group.Id.Value) > 0
+            && (set.HasOptionalGroups || (isFixed(group.Id) && IsInJournal(system, new GroupId($"{set.Name}-0"))));
+        var sets = setup.Groups.Where(IsOptional).GroupBy(group => group.Set!)
             .ToLookup(set => set.Any(group => IsInJournal(system, group.Id)));
         foreach (var found in sets[true]) found.Key.OnOptionalGroupsFound();
         _bySet = sets[false].SelectMany(set => set).ToLookup(group => group.Set!);

@@ -24,7 +24,8 @@ internal sealed class ServiceRuntime
     /// <exception cref="RaftConfigurationException">The program names a group twice.</exception>
     public ServiceRuntime(ExtendedActorSystem system, RaftSetup program)
     {
-        (_system, Optional) = (system, new OptionalGroups(system, program));
+        _system = system;
+        Optional = new OptionalGroups(system, program, isFixed: group => !RaftConfig.IsPlaced(system.Settings.Config, group));
         var present = program.Without(Optional.All);
         _plan = PlacementPlan.Of(system.Settings.Config, present);
         _ignoresOtherSections = _plan is not null || present.Groups.Any(group => group.Options.IgnoresOtherSections);

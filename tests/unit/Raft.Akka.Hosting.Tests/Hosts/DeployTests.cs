@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Raft.Actors.Configuration;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
 
@@ -77,6 +80,59 @@ public sealed class DeployTests : IDisposable
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         await using var again = await StartAsync<First>(common);
         Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_start_with_too_many_groups_is_refused_and_leaves_the_former_settings_usable()
+    {
+        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+
+        var refused = await Assert.ThrowsAsync<ActorDefinitionException>(() => StartAsync<First>("Actors:Groups=4"));
+
+        Assert.Contains("set Groups to 1", refused.Message, StringComparison.Ordinal);
+        await using var again = await StartAsync<First>();
+        Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task With_placement_too_many_groups_stop_the_service_with_exit_code_2()
+    {
+        await using (var first = await StartAsync<First>("Placement=true")) await first.Actors.Get<IFirst>("a").Pay(1);
+        var app = Service.Builder(_root, "Production", "Placement=true", "Actors:Groups=4")
+            .UseRaft(raft => raft.AddActors(actors => actors.Add<First>("Till")))
+            .Build();
+
+        // The number shows during the start or after it.
+        var failure = await Record.ExceptionAsync(() => app.RunAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+
+        (var exitCode, Environment.ExitCode) = (Environment.ExitCode, 0);
+        Assert.True(failure is null or OperationCanceledException, $"{failure}");
+        Assert.Equal(2, exitCode);
+    }
+
+    [Fact]
+    public async Task A_state_machine_whose_group_is_renamed_does_not_begin_empty()
+    {
+        Task<Service> StartAsync(string group) => Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>(group));
+        await (await StartAsync("tickets")).DisposeAsync();
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("seats"));
+
+        Assert.Contains("has the group 'tickets', and none that the program names.", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Tls=true")]
+    [InlineData("Tls=false")]
+    public async Task A_port_in_use_is_named_in_a_sentence(string transport)
+    {
+        using var other = new TcpListener(IPAddress.Loopback, port: 0);
+        other.Start();
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => StartAsync<First>(transport, "NodeId=n1", $"Members=n1={other.LocalEndpoint}"));
+
+        Assert.Matches($"^Raft can't listen .*:{((IPEndPoint)other.LocalEndpoint).Port}", refused.Message);
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
