@@ -23,7 +23,13 @@ internal static class HookScript
     /// <summary>A killed process may remain as a zombie, without a command line.</summary>
     public static bool HasEnded(string process)
     {
-        var file = $"/proc/{process}/cmdline";
-        return !File.Exists(file) || File.ReadAllText(file).Length == 0;
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/cmdline").Length == 0;
+        }
+        catch (IOException)
+        {
+            return true;
+        }
     }
 }

@@ -94,8 +94,7 @@ public sealed class RoleHooksTests : IDisposable
             script = int.Parse(Assert.Single(await LinesAsync(lines => lines.Length > 0)).Node, CultureInfo.InvariantCulture);
         }
 
-        Assert.False(
-            File.Exists($"/proc/{script}/cmdline") && (await File.ReadAllTextAsync($"/proc/{script}/cmdline")).Length > 0);
+        Assert.True(HookScript.HasEnded($"{script}"));
     }
 
     private async Task<LocalCluster> StartAsync(
