@@ -35,6 +35,7 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_page_says_which_group_it_shows_and_opens_the_others()
     {
         await using var page = await dashboard.OpenAsync(Page);

@@ -45,6 +45,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_transaction_runs_one_of_its_branches_and_a_prefix_is_deleted_after_a_confirmation()
     {
         await dashboard.Cluster.PutAsync("swap/a", "1"u8.ToArray());

@@ -85,6 +85,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_link_is_cut_and_healed()
     {
         await using var page = await dashboard.OpenViewAsync("Faults");

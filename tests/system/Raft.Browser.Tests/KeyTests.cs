@@ -35,6 +35,7 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_editor_takes_no_input_while_a_key_loads_and_ends_with_the_key_that_was_chosen_last()
     {
         await dashboard.Cluster.PutAsync("late/slow", "first"u8.ToArray());
@@ -107,6 +108,7 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Keys_and_values_that_a_field_would_change_are_saved_unchanged_or_refused()
     {
         const string Key = "odd/ x\ny\r\t ";

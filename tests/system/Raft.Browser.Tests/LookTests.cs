@@ -18,6 +18,7 @@ public sealed class LookTests(Dashboard dashboard)
     };
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task It_passes_the_checks_of_axe_and_fits_its_window() => LooksRightAsync("dark", ColorScheme.Dark, 1280, 1200);
 
     [BrowserTheory]

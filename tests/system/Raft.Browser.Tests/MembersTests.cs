@@ -99,6 +99,7 @@ public sealed class MembersTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_change_after_which_too_few_voters_answer_needs_a_second_confirmation()
     {
         _isQuorumMissing = true;

@@ -11,6 +11,7 @@ namespace Raft.Browser.Tests;
 public sealed class ViewTests(Dashboard dashboard)
 {
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_address_follows_the_open_key_and_leads_back_to_it()
     {
         const string Key = "view/a b#?%";

@@ -14,7 +14,7 @@ public sealed class FaultTests
     private static IEnumerable<FaultKind> KindsOfAll => Enum.GetValues<FaultKind>().Except([FaultKind.RolledBackJournal]);
 
     /// <summary>The first seeds draw neither a bridge nor a one-way partition.</summary>
-    [Theory, Trait(Lane.Name, Lane.CI)]
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [MemberData(nameof(Kinds))]
     public void A_fault_alone_is_survived_and_no_other_happens(FaultKind kind) =>
         RunAlone(kind, new SeedRange(1, kind is FaultKind.Bridge or FaultKind.OneWayPartition ? 6 : 2));

@@ -29,7 +29,7 @@ public sealed class LeaseSimulationTests
         Assert.Equal(run.TraceHash, simulator.Run(seed: 1).TraceHash);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public void A_singleton_runs_once_and_a_clean_stop_frees_its_lease_under_all_faults()
     {
         var simulator = new Simulator(new SimulationOptions

@@ -7,7 +7,7 @@ using Xunit;
 namespace Raft.Simulation.Tests.Traces;
 
 /// <summary>The page's scripts run in a real browser, under the page's own content security policy.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed partial class DiagramInBrowserTests
 {
     [BrowserFact]

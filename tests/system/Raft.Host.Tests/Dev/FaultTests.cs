@@ -67,7 +67,7 @@ public sealed class FaultTests(DevNodes nodes) : IClassFixture<DevNodes>
         Assert.Equal("follower", await _nodes.RoleOfAsync(leader));
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_minority_that_is_cut_off_writes_nothing_and_catches_up_when_it_is_healed()
     {
         var leader = await _nodes.HealedAsync();

@@ -42,7 +42,7 @@ public sealed partial class RequestContractTests(SharedNode shared, PrinterServi
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Every_changing_route_of_raft_dev_refuses_unknown_options()
     {
         await using var dev = await DevNodes.StartAsync();

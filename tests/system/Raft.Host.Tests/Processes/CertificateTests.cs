@@ -37,7 +37,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Without_TLS_a_node_needs_RAFT_INSECURE_and_says_so_in_its_log_on_the_page_and_to_the_doctor()
     {
         await SaysAsync("node", OnAllAddresses("RAFT_INSECURE", "0"), 2, "Without TLS, anybody who reaches 0.0.0.0");

@@ -49,7 +49,7 @@ public class DamagedJournalTests
     [OnPostgres("UPDATE raft_journal SET message = decode(repeat('00', length(message)), 'hex') WHERE sequence_number = 3")]
     [OnPostgres("UPDATE raft_journal SET identifier = 4711 WHERE sequence_number = 3")]
     [OnPostgres("DELETE FROM raft_journal WHERE sequence_number = 3")]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task The_same_holds_on_PostgreSQL(JournalKind kind, string damage) =>
         Damage_stops_the_node_and_is_named_by_its_sequence_number(kind, damage);
 

@@ -7,7 +7,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>One address in a cluster's list of members is that of another cluster.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public class MixedUpClustersTests : IDisposable
 {
     private const int Writes = 20;

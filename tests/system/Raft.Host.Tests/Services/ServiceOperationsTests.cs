@@ -70,7 +70,7 @@ public sealed class ServiceOperationsTests : IAsyncLifetime
         Assert.DoesNotContain("RAFT_", printed.Output, StringComparison.Ordinal);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_process_is_added_to_all_groups_and_removed_from_them_by_command_and_in_code()
     {
         var n2 = new NodeId("n2");

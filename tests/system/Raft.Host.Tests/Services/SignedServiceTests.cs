@@ -23,7 +23,7 @@ public sealed class SignedServiceTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _shop.DisposeAsync();
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Receipts_backups_and_folders_of_all_groups_are_verified_and_a_restore_signs_again()
     {
         var (backup, receipt) = (_shop.PathOf("shop.backup"), _shop.PathOf("receipt.json"));

@@ -35,7 +35,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("off")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Plenty_of_memory_does_not_keep_a_large_state_out_of_the_store_until_a_snapshot()
     {
         await using var node = await StartAloneAsync("auto");
@@ -46,7 +46,7 @@ public sealed class StateStoreTests : IDisposable
         await Eventually.TrueAsync(() => Directory.Exists(StoresOf("n1")) && RowFilesOf("n1").Length > 0);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_sole_voter_without_its_store_refuses_to_start_and_a_backup_from_that_store_restores_it()
     {
         var backup = _data.File("backup");
@@ -108,7 +108,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_journal_from_before_the_store_does_not_replace_the_store_that_came_from_its_snapshot()
     {
         await using (await StartAloneAsync("off")) await FillAsync(Url, Url);
@@ -128,7 +128,7 @@ public sealed class StateStoreTests : IDisposable
             Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", Url)).TrimEnd());
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_store_stays_although_an_empty_journal_of_the_same_cluster_passes_its_last_entry()
     {
         var settings = new Dictionary<string, string>(Alone("auto")) { ["RAFT_CLUSTER_ID"] = "fixed" };
@@ -146,7 +146,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await InProcessNode.StartAsync(settings)) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_store_stays_although_a_longer_journal_of_the_same_cluster_has_a_later_snapshot()
     {
         var settings = new Dictionary<string, string>(Alone("auto")) { ["RAFT_CLUSTER_ID"] = "fixed" };
@@ -166,7 +166,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await InProcessNode.StartAsync(settings)) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_store_does_not_continue_the_journal_of_a_copy_that_has_gone_on_by_itself()
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
@@ -186,7 +186,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_start_with_the_store_of_a_copy_leaves_no_trace_and_a_recovery_names_what_it_would_lose()
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
@@ -216,7 +216,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task The_log_of_a_node_without_a_store_continues_the_store_of_a_node_with_an_old_journal()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));

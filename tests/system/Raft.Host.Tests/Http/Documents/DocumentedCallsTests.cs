@@ -12,7 +12,7 @@ public sealed class DocumentedCallsTests(ThreeNodes nodes) : IClassFixture<Three
         Assert.Equal("", string.Join('\n', await new DocumentedCalls(_nodes.Http, _nodes.Urls).ProblemsAsync()));
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Every_operation_of_raft_dev_does_too()
     {
         await using var dev = await DevNodes.StartAsync();

@@ -56,7 +56,7 @@ public sealed class DefaultGroupsTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_new_process_joins_all_four_groups_of_an_earlier_service()
     {
         await using var fleet = new Fleet { Groups = 4, Options = (_, raft) => raft.Placement = false };
@@ -72,7 +72,7 @@ public sealed class DefaultGroupsTests
     }
 
     [Theory]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     [InlineData(null, 1)]
     [InlineData(4, 4)]
     public async Task Without_placement_an_empty_service_gets_the_groups_that_others_have(int? ofOthers, int groups)

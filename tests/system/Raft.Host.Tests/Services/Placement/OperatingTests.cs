@@ -11,7 +11,7 @@ namespace Raft.Host.Tests.Services.Placement;
 public sealed class OperatingTests
 {
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task An_operator_plans_a_drain_waits_for_it_and_undoes_it()
     {
         await using var fleet = new Fleet

@@ -13,7 +13,7 @@ using Xunit;
 namespace Raft.Host.Tests.Storage.Services;
 
 /// <summary><c>WithPostgresJournal</c>. All nodes share a database.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class PostgresJournalTests : JournalSuite
 {
     private string _database = "";
