@@ -25,6 +25,7 @@ internal sealed class JournalMarks : IDisposable
         _stateFile = Path.Combine(folder, StateFile);
         _groupsFile = Path.Combine(folder, GroupsFile);
         Recoveries = new RecoveryMarks(folder);
+        Groups = GroupsIn(folder);
         ReadState();
         _reached = new ReachedMark(folder);
     }
@@ -45,7 +46,7 @@ internal sealed class JournalMarks : IDisposable
     public IReadOnlySet<string> UntoldGroups { get; private set; } = new HashSet<string>();
 
     /// <summary>The persistence ids of the nodes that use the journal. The journal may have lost every trace of one.</summary>
-    public IReadOnlySet<string> Groups { get; private set; } = new HashSet<string>();
+    public IReadOnlySet<string> Groups { get; private set; }
 
     /// <summary>The number of events that the journal has stored; 0 if none is known.</summary>
     public long Reached => _reached.Read();
@@ -54,6 +55,10 @@ internal sealed class JournalMarks : IDisposable
     /// <exception cref="IOException">The files can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The files can't be read.</exception>
     public static JournalMarks Read(string folder) => new(folder);
+
+    /// <summary>Reads only the <see cref="Groups"/>.</summary>
+    public static HashSet<string> GroupsIn(string folder) =>
+        [.. (Lines(Path.Combine(folder, GroupsFile)) ?? []).Where(line => line.Length > 0 && !line.Any(char.IsControl))];
 
     /// <summary>Records that the node runs. The record is durable when the method returns.</summary>
     /// <param name="loss">What the journal lost; null for nothing.</param>
@@ -101,7 +106,6 @@ internal sealed class JournalMarks : IDisposable
         EndedAbruptly = lines is not (null or [Ended, ..]);
         Loss = After(Lost).FirstOrDefault();
         UntoldGroups = After(Untold).ToHashSet();
-        Groups = (Lines(_groupsFile) ?? []).Where(line => line.Length > 0 && !line.Any(char.IsControl)).ToHashSet();
 
         IEnumerable<string> After(string prefix) =>
             (lines ?? []).Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..]);

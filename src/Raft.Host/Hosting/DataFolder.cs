@@ -1,3 +1,4 @@
+using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -88,6 +89,14 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
                 throw new StartupException($"Can't write to the data folder {folder}: {e.Message}", e);
             throw;
         }
+    }
+
+    /// <summary>Refuses a group that would begin empty beside the folder's own.</summary>
+    /// <exception cref="StartupException">The folder has only other groups.</exception>
+    public void RequireGroup(GroupId group)
+    {
+        if (JournalSetup.GroupsIn(JournalMarks.GroupsIn(path), node.Value) is [var own, ..] all && !all.Contains(group.Value))
+            throw new StartupException($"The data folder {path} has the group {own}, not {group}. Set RAFT_GROUP to {own}.");
     }
 
     /// <summary>Closes the journal cleanly and releases the folder.</summary>

@@ -3,7 +3,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Inspection;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Joining;
@@ -38,6 +37,7 @@ internal sealed class NodeHost : IAsyncDisposable
         KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, KnownMembers.FileName), ProgramLog.Warn);
         var config = NodeConfig.Build(options, data);
         _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
+        data.RequireGroup(_groupId);
         _hosted = new HostedSystem(
             options.Cluster, akka => akka.WithNodeConfig(config, options, data).WithRaft(_groupId.Value, Configure));
         _system = ProcessTransport.StartSystem(
@@ -98,11 +98,6 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <exception cref="RaftConfigurationException">A setting is invalid.</exception>
     public async Task StartAsync(RaftOptions? settings = null)
     {
-        if (JournalSetup.GroupsOf(_system, _data.Node.Value) is [var stored, ..] all && !all.Contains(_groupId.Value))
-            throw new RaftConfigurationException(
-                $"The data folder {_data.Folder} has the group '{stored}', and not '{_groupId}'. Set RAFT_GROUP to {stored}; "
-                + "or to begin empty, choose another RAFT_DATA.");
-
         // The section of the group overrides raft, even as a fallback.
         if (settings is not null) _system.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
         RoleHooks.Start(_system, _options.Hooks, _groupId, _data.Node);

@@ -25,13 +25,12 @@ internal sealed class JournalSetup(Func<ActorSystem, IReportingJournal> open, st
             ? system.GetOrAdd(setup.Value.OpenLater).Journal.Value
             : null;
 
-    /// <summary>Returns the groups of which a system's journal has had a node, in order. Ask before a node starts.</summary>
-    /// <exception cref="RaftConfigurationException">The journal can't be opened.</exception>
-    public static string[] GroupsOf(ActorSystem system, string node)
+    /// <summary>Returns the groups of a node among the names in a journal, in order.</summary>
+    public static string[] GroupsIn(IEnumerable<string> persistenceIds, string node)
     {
-        var persistenceId = new Regex($"^(?:[^/]+/|raft-)(.+)[-/]{Regex.Escape(node)}$");
-        var matches = (JournalOf(system)?.Names ?? []).Select(name => persistenceId.Match(name));
-        return [.. matches.Where(match => match.Success).Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal)];
+        var ofNode = new Regex($"^(?:[^/]+/|raft-)(.+)[-/]{Regex.Escape(node)}$");
+        var matches = persistenceIds.Select(id => ofNode.Match(id)).Where(match => match.Success);
+        return [.. matches.Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal)];
     }
 
     private Opened OpenLater(ActorSystem system) => new(new Lazy<IReportingJournal>(() => open(system)));

@@ -133,9 +133,10 @@ public class BadStartTests
     {
         using var data = new TempFolder();
         await (await Runner.StartNodeAsync(Node(data))).DisposeAsync();
-        var other = Node(data, ("RAFT_GROUP", "other"));
+        const string Refusal = "has the group default, not other. Set RAFT_GROUP to default.";
 
-        await ExpectAsync(BadUsage, "has the group 'default', and not 'other'. Set RAFT_GROUP to default;", ["node"], other);
+        await ExpectAsync(Failed, Refusal, ["recover", "--data", data.Path], new() { ["RAFT_GROUP"] = "other" });
+        await ExpectAsync(Failed, Refusal, ["node"], Node(data, ("RAFT_GROUP", "other")));
 
         await using var again = await Runner.StartNodeAsync(Node(data));
     }
