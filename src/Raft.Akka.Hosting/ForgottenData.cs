@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
@@ -47,29 +48,35 @@ internal static class ForgottenData
 
     /// <summary>
     /// Returns a sentence if the journal has no group of the actors but a set that the program lacks, or has only groups that the
-    /// program lacks.
+    /// program lacks. Any other new group beside a lacking one may be meant, so that is only logged.
     /// </summary>
     /// <param name="system">The ActorSystem, whose groups have not started.</param>
     /// <param name="actors">The name of the actors' groups; null if there are none.</param>
-    public static string? WhyGroupsAreOverlooked(ActorSystem system, string? actors)
+    /// <param name="log">The log.</param>
+    public static string? WhyGroupsAreOverlooked(ActorSystem system, string? actors, ILogger log)
     {
         // Groups that are created at run time have any names.
         if (JournalSetup.FolderOf(system) is not { } folder
             || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: { Kinds: not { Count: > 0 } } hosted })
             return null;
-        var stored = JournalSetup.GroupsOf(system, Path.GetFileName(folder));
-        var lacking = stored.Where(name => !hosted.Groups.Any(group => group.Id.Value == name || IsOf(group.Set?.Name, name)));
+        var stored = JournalSetup.GroupsIn(JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
+        string[] lacking = [.. stored.Where(name => !hosted.Groups.Any(group => Matches(group, name)))];
         var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
-        if (actors is not null && set is not null && !stored.Any(name => IsOf(actors, name)))
-            return $"{folder} has the groups of '{set}', and none of '{actors}'. Set Raft:Actors:Name to {set}; {ToBeginEmpty}";
+        if (actors is not null && set is not null && !stored.Any(name => SetOf(name) == actors))
+            return $"{folder} has the groups of '{set}', and none of '{actors}'. Set Raft:Actors:Name to {set}; or if they are "
+                + $"not actors, keep them in the program for one more start; {ToBeginEmpty}";
 
-        // With a system group, a node has replicas of only some groups.
-        return stored.Length > 0 && lacking.Count() == stored.Length && !stored.Contains(RaftGroups.SystemGroup)
-            ? $"{folder} has the group '{stored[0]}', and none that the program names. Give the group that name; {ToBeginEmpty}"
-            : null;
+        // With a system group, a node has replicas of only some groups, and its readiness names those that the program lacks.
+        if (lacking.Length == 0 || stored.Contains(RaftGroups.SystemGroup)) return null;
+        if (lacking.Length == stored.Length)
+            return $"{folder} has the group '{lacking[0]}', and none that the program names. Keep that name; {ToBeginEmpty}";
+        if (hosted.Groups.FirstOrDefault(group => !stored.Any(name => Matches(group, name))) is { } added)
+            log.Doubtful($"The group '{added.Id}' is new, and the data of '{lacking[0]}' is unused. A group can't be renamed.");
+        return null;
     }
 
-    private static bool IsOf(string? set, string group) => set is not null && SetOf(group) == set;
+    private static bool Matches(NamedGroup group, string name) =>
+        group.Set is { } set ? SetOf(name) == set.Name : group.Id.Value == name;
 
     private static string? SetOf(string group) =>
         group.LastIndexOf('-') is > 0 and var dash && uint.TryParse(group.AsSpan(dash + 1), out _) ? group[..dash] : null;

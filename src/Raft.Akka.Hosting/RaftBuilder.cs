@@ -1,6 +1,7 @@
 using System.Reflection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -49,11 +50,21 @@ public sealed class RaftBuilder
     /// A <see cref="RaftStateMachine{TState,TCommand,TResult,TQuery,TAnswer}"/>, or any other state machine. Its constructor may
     /// take services.
     /// </typeparam>
-    /// <param name="group">The name of its Raft group. It can't change later.</param>
+    /// <param name="group">The name of its Raft group. It can't change later. It is also a key of the client.</param>
     public RaftBuilder AddStateMachine<TMachine>(string group)
         where TMachine : IStateMachine
     {
-        _services.AddSingleton<IRaftClient<TMachine>>(services => new MachineClient<TMachine>(services, group));
+        var isAmbiguous = _services.Any(service => service.ServiceType == typeof(IRaftClient<TMachine>));
+        _services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (services, _) => new MachineClient<TMachine>(services, group));
+        _services.AddSingleton(services =>
+        {
+            // Released programs rely on getting the last one, so this can't be refused.
+            if (isAmbiguous)
+                services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category).Doubtful(
+                    $"IRaftClient<{typeof(TMachine).Name}> addresses '{group}', the last of several groups with this state "
+                    + "machine. Choose one with [FromKeyedServices].");
+            return services.GetRequiredKeyedService<IRaftClient<TMachine>>(group);
+        });
         return Add(nameof(AddStateMachine), akka => akka.WithRaft<TMachine>(group));
     }
 

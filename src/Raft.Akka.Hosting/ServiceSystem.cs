@@ -116,7 +116,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
             PrivateFolder.MarkKeys(settings.OwnCertificates);
-            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings)) is not { } why) return;
+            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings), log) is not { } why) return;
 
             // The journal is closed in order, and its folder is free for the next start.
             started.Terminate().GetAwaiter().GetResult();

@@ -41,7 +41,7 @@ internal sealed class GroupCount
     /// <summary>Completes with a sentence for the operator if a group has another number.</summary>
     public Task<string> Mismatch => _mismatch.Task;
 
-    /// <summary>The sentence for a process that has another number than its data.</summary>
+    /// <summary>The sentence for a command whose sender has another number.</summary>
     public static string Refusal(int stored, int configured) =>
         $"The names of these actors are spread over {stored} groups, and the sender has {configured}: set Groups to {stored}. "
         + "It can't change.";
@@ -60,7 +60,8 @@ internal sealed class GroupCount
     public void OnStored(int group, int stored)
     {
         Assume(stored == FormerDefault ? FormerDefault : Default);
-        if (stored != Value) _mismatch.TrySetResult(Refusal(stored, Value));
+        if (stored != Value)
+            _mismatch.TrySetResult($"Their number of groups is {stored}, not {Value}, and can't change: set Groups to {stored}.");
         else if (group < Value) Volatile.Write(ref _agrees[group], true);
     }
 }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Raft.Actors.Configuration;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
 
@@ -108,17 +107,6 @@ public sealed class DeployTests : IDisposable
         (var exitCode, Environment.ExitCode) = (Environment.ExitCode, 0);
         Assert.True(failure is null or OperationCanceledException, $"{failure}");
         Assert.Equal(2, exitCode);
-    }
-
-    [Fact]
-    public async Task A_state_machine_whose_group_is_renamed_does_not_begin_empty()
-    {
-        Task<Service> StartAsync(string group) => Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>(group));
-        await (await StartAsync("tickets")).DisposeAsync();
-
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("seats"));
-
-        Assert.Contains("has the group 'tickets', and none that the program names.", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,0 +1,65 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.StateMachines.KeyValue;
+
+namespace Raft.Hosting.Tests.Hosts;
+
+/// <summary>The names that a program gives to the groups of its state machines.</summary>
+public sealed class GroupNamesTests : IDisposable
+{
+    private readonly TempFolder _root = new();
+    private readonly LogLines _log = new();
+
+    private string Logged => string.Join('\n', _log.All);
+
+    public void Dispose()
+    {
+        _root.Dispose();
+        _log.Dispose();
+    }
+
+    [Fact]
+    public async Task A_state_machine_whose_group_is_renamed_does_not_begin_empty()
+    {
+        Task<Service> StartAsync(string group) => Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>(group));
+        await (await StartAsync("tickets")).DisposeAsync();
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("seats"));
+
+        Assert.Contains("has the group 'tickets', and none that the program names.", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_group_beside_one_that_the_program_has_lost_is_warned_of()
+    {
+        await (await Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>("tickets").AddLocks())).DisposeAsync();
+
+        var renamed = Build(raft => raft.AddStateMachine<KeyValueStore>("seats").AddLocks());
+        await using var service = await Service.StartAsync(renamed);
+
+        Assert.Contains("The group 'seats' is new, and the data of 'tickets' is unused.", Logged, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_groups_with_one_state_machine_are_chosen_by_key_and_a_client_without_one_is_warned_of()
+    {
+        var app = Build(raft => raft.AddStateMachine<KeyValueStore>("a").AddStateMachine<KeyValueStore>("b"));
+        await using var service = await Service.StartAsync(app);
+        IRaftClient GroupOf(string key) => app.Services.GetRequiredKeyedService<IRaftClient<KeyValueStore>>(key).Group;
+
+        Assert.Same(app.Services.GetRequiredKeyedService<IRaftClient>("a"), GroupOf("a"));
+        Assert.DoesNotContain("FromKeyedServices", Logged, StringComparison.Ordinal);
+        Assert.Same(GroupOf("b"), service.Get<IRaftClient<KeyValueStore>>().Group);
+        Assert.Contains("addresses 'b', the last of several groups", Logged, StringComparison.Ordinal);
+    }
+
+    private WebApplication Build(Action<RaftBuilder> configure)
+    {
+        var builder = Service.Builder(_root, "Production");
+        builder.Logging.AddProvider(_log);
+        return builder.UseRaft(configure).Build();
+    }
+}
