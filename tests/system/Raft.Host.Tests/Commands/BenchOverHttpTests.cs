@@ -14,7 +14,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
 {
     private static readonly string[] Small = ["--count", "50", "--warmup", "10", "--clients", "4"];
 
-    [Theory, Trait(Lane.Name, Lane.CI)]
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData("write")]
     [InlineData("read")]
     public async Task A_measurement_through_all_nodes_leaves_only_the_keys_of_others(string mode)

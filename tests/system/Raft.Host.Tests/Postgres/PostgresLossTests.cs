@@ -10,7 +10,7 @@ using Xunit;
 namespace Raft.Host.Tests.Postgres;
 
 /// <summary>What a node finds out about its journal in PostgreSQL by the marks in its data folder.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class PostgresLossTests : IDisposable
 {
     private const string Id = "raft/default/n1";

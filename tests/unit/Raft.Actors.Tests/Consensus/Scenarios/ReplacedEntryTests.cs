@@ -78,14 +78,18 @@ public sealed class ReplacedEntryTests : RaftScenario
         Assert.Equal(([1, 2, 3], new LogIndex(3)), (DiskTerms(), Status().DurableIndex), SameLog);
     }
 
-    /// <summary>Random leaders, random writes: durable entries are on disk, and acknowledged entries were durable.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
     [InlineData(6)]
+    public void With_further_seeds_what_is_called_durable_is_on_disk_too(int seed) =>
+        Whatever_leaders_and_the_disk_do_what_is_called_durable_is_on_disk(seed);
+
+    /// <summary>Random leaders, random writes: durable entries are on disk, and acknowledged entries were durable.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
     public void Whatever_leaders_and_the_disk_do_what_is_called_durable_is_on_disk(int seed)
     {
         var random = new Random(seed);
