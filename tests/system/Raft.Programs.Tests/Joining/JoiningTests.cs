@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
 using Raft.Actors.Remote.Addresses;
@@ -226,12 +224,7 @@ public sealed class JoiningTests : IAsyncLifetime
         await joiner.Ask<string>($"akka-members?\n{Nowhere}#9", Patience);
     }
 
-    private static HostPort Free()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return new HostPort("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
-    }
+    private static HostPort Free() => new("127.0.0.1", RaftProcess.FreePorts(1));
 
     private static async Task MembersAsync(ActorSystem system, int count)
     {
