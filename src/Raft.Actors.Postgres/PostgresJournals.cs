@@ -10,9 +10,6 @@ namespace Raft.Actors.Postgres;
 internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, string> nameOf, JournalHost host) : INodeJournals
 {
     /// <inheritdoc/>
-    public void Require() => database.Require(host);
-
-    /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere) =>
         PostgresMonitor.Begin(database, nameOf(node), folder, host);
 

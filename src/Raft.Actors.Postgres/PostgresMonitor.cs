@@ -219,9 +219,20 @@ internal sealed class PostgresMonitor : INodeJournal
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
                 _marks?.Begin(first, highest);
+                if (highest.Values.Sum() == 0) WarnOfOtherGroup(session, first);
                 return NodeRows.NotedLosses(connection);
             });
         }
+    }
+
+    /// <summary>A new data folder can't tell a misspelt group from a further one in the same database.</summary>
+    private void WarnOfOtherGroup(PostgresSession session, string journal)
+    {
+        var separator = journal.Contains('/', StringComparison.Ordinal) ? '/' : '-';
+        var parts = journal.Split(separator);
+        var others = session.NamesWith(parts[0] + separator).Where(name => name.Split(separator)[^1] == parts[^1]);
+        if (others.FirstOrDefault() is { } other)
+            _host.Warn($"{Database.Name} has {other} and no journal {journal}, which begins empty. Check the group's name.");
     }
 
     private void Mark(PostgresMarks marks)

@@ -19,10 +19,6 @@ internal interface INodeJournal : IReportingJournal, IDisposable
 /// <summary>Opens the journals of nodes: in SQLite files or in PostgreSQL.</summary>
 internal interface INodeJournals
 {
-    /// <summary>Verifies that journals can be opened at all, before a node chooses its data folder.</summary>
-    /// <exception cref="UnusableJournalException">They can't. The message says why and what to do.</exception>
-    void Require();
-
     /// <summary>Opens the journal of a node, and creates it if it does not exist.</summary>
     /// <param name="folder">The node's data folder, which this process holds.</param>
     /// <param name="node">The node.</param>

@@ -13,12 +13,6 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
     public const string FileName = "journal.db";
 
     /// <inheritdoc/>
-    public void Require()
-    {
-        // Whether a file can be used depends on its folder.
-    }
-
-    /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere)
     {
         var file = new JournalFile(Path.Combine(folder, FileName));

@@ -1,4 +1,3 @@
-using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -14,9 +13,6 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal sealed class DataFolder(string path, FileStream held, NodeId node, INodeJournal journal) : IDisposable
 {
-    /// <summary>The folder inside it in which a restore writes.</summary>
-    public const string UnfinishedRestore = ServiceFolder.UnfinishedRestore;
-
     private const string NameFile = "node-id";
 
     /// <summary>
@@ -72,7 +68,7 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
         if (ProgramJournals.Lock(folder) is not { } taken) return null;
         try
         {
-            if (Directory.Exists(Path.Combine(folder, UnfinishedRestore)))
+            if (Directory.Exists(Path.Combine(folder, ServiceFolder.UnfinishedRestore)))
                 throw new StartupException($"A restore into {folder} was cut off. Empty the folder, and run raft restore again.");
             var known = ReadName(folder);
             var node = Choose(folder, known, wanted);
@@ -89,14 +85,6 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
                 throw new StartupException($"Can't write to the data folder {folder}: {e.Message}", e);
             throw;
         }
-    }
-
-    /// <summary>Refuses a group that would begin empty beside the folder's own.</summary>
-    /// <exception cref="StartupException">The folder has only other groups.</exception>
-    public void RequireGroup(GroupId group)
-    {
-        if (JournalSetup.GroupsIn(JournalMarks.GroupsIn(path), node.Value) is [var own, ..] all && !all.Contains(group.Value))
-            throw new StartupException($"The data folder {path} has the group {own}, not {group}. Set RAFT_GROUP to {own}.");
     }
 
     /// <summary>Closes the journal cleanly and releases the folder.</summary>

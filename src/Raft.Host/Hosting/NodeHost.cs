@@ -21,26 +21,22 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
-    private readonly DataFolder _data;
-    private readonly NodeOptions _options;
     private readonly GroupId _groupId;
     private readonly HostedSystem _hosted;
-    private readonly ActorSystem _system;
     private RaftGroup? _group;
     private IRaftClient? _client;
 
     private NodeHost(NodeOptions options, INodeJournals journals, DataFolder data)
     {
-        _options = options;
+        Options = options;
         Journals = journals;
-        _data = data;
+        Data = data;
         KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, KnownMembers.FileName), ProgramLog.Warn);
         var config = NodeConfig.Build(options, data);
         _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
-        data.RequireGroup(_groupId);
         _hosted = new HostedSystem(
             options.Cluster, akka => akka.WithNodeConfig(config, options, data).WithRaft(_groupId.Value, Configure));
-        _system = ProcessTransport.StartSystem(
+        System = ProcessTransport.StartSystem(
             options.Cluster, options.Remote, config, options.Security, options.Api, data.Node, _hosted);
     }
 
@@ -49,8 +45,8 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         get
         {
-            var address = ((ExtendedActorSystem)_system).Provider.DefaultAddress;
-            return new RaftMember(_data.Node, address.Host!, address.Port!.Value);
+            var address = ((ExtendedActorSystem)System).Provider.DefaultAddress;
+            return new RaftMember(Data.Node, address.Host!, address.Port!.Value);
         }
     }
 
@@ -58,13 +54,13 @@ internal sealed class NodeHost : IAsyncDisposable
     public KnownMembers KnownMembers { get; }
 
     /// <summary>The data folder.</summary>
-    public DataFolder Data => _data;
+    public DataFolder Data { get; }
 
     /// <summary>Where the nodes keep their journals.</summary>
     public INodeJournals Journals { get; }
 
     /// <summary>The ActorSystem.</summary>
-    public ActorSystem System => _system;
+    public ActorSystem System { get; }
 
     /// <summary>The Raft group. Available after <see cref="StartAsync"/>.</summary>
     public RaftGroup Group => _group ?? throw new InvalidOperationException("The node has not been started.");
@@ -78,10 +74,11 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         NodeConfig.RequireNoPlacement(options);
         var journals = NodeConfig.Journals(options);
-        ProgramJournals.Require(journals);
+        var own = new OwnJournals(journals, NodeConfig.GroupOf(options).Group);
+        ProgramJournals.Try(() => options.Postgres?.Require(ProgramJournals.Host));
         var data = options.IsDataShared
-            ? SharedDataFolder.Claim(options.DataFolder, options.NodeId, journals)
-            : DataFolder.Open(options.DataFolder, options.NodeId, journals);
+            ? SharedDataFolder.Claim(options.DataFolder, options.NodeId, own)
+            : DataFolder.Open(options.DataFolder, options.NodeId, own);
         try
         {
             return new NodeHost(options, journals, data);
@@ -99,9 +96,9 @@ internal sealed class NodeHost : IAsyncDisposable
     public async Task StartAsync(RaftOptions? settings = null)
     {
         // The section of the group overrides raft, even as a fallback.
-        if (settings is not null) _system.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
-        RoleHooks.Start(_system, _options.Hooks, _groupId, _data.Node);
-        var groups = RaftGroups.Get(_system);
+        if (settings is not null) System.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
+        RoleHooks.Start(System, Options.Hooks, _groupId, Data.Node);
+        var groups = RaftGroups.Get(System);
         try
         {
             // Akka.Hosting would print a failure with its stack.
@@ -116,20 +113,20 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>The options of the node.</summary>
-    public NodeOptions Options => _options;
+    public NodeOptions Options { get; }
 
     /// <summary>Stops the ActorSystem without leaving or transferring leadership, and releases the data folder.</summary>
     public async Task KillAsync()
     {
-        await _system.Terminate().ConfigureAwait(false);
-        _data.Dispose();
+        await System.Terminate().ConfigureAwait(false);
+        Data.Dispose();
     }
 
     /// <summary>Leaves the Akka cluster, stops the ActorSystem, and releases the data folder.</summary>
     public async ValueTask DisposeAsync()
     {
-        await ActorSystems.StopAsync(_system).ConfigureAwait(false);
-        _data.Dispose();
+        await ActorSystems.StopAsync(System).ConfigureAwait(false);
+        Data.Dispose();
     }
 
     private void Configure(RaftOptions raft)
@@ -137,9 +134,9 @@ internal sealed class NodeHost : IAsyncDisposable
         raft.StateMachine = () => new KeyValueStore { IsOfProgram = true };
         raft.KnownAddresses = [.. KnownMembers.Nodes];
         raft.JoinedSeedNodes =
-            [.. _options.Seeds.Select(seed => new Address("akka.tcp", _options.Cluster, seed.Host, seed.Port))];
+            [.. Options.Seeds.Select(seed => new Address("akka.tcp", Options.Cluster, seed.Host, seed.Port))];
         raft.FilterAkkaLog = false;
         raft.IgnoresOtherSections = true;
-        if (_options.IsDataShared) raft.WhyNoBootstrap = new VotersFile(_options.DataFolder).WhyNoBootstrap;
+        if (Options.IsDataShared) raft.WhyNoBootstrap = new VotersFile(Options.DataFolder).WhyNoBootstrap;
     }
 }

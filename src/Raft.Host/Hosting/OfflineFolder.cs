@@ -143,8 +143,7 @@ internal sealed class OfflineFolder(string folder, Variables variables, bool isO
         var options = Options();
         var journals = NodeConfig.Journals(options);
         if (newNode is null) RequireJournalIn(journals);
-        var data = _data = DataFolder.Open(folder, newNode, journals);
-        data.RequireGroup(OwnGroup.Group);
+        var data = _data = DataFolder.Open(folder, newNode, new OwnJournals(journals, OwnGroup.Group));
         var config = NodeConfig.Build(options, data);
         keys ??= KeysOf(data.Node);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);

@@ -25,10 +25,6 @@ internal static class ProgramJournals
     /// <exception cref="StartupException">The folder can't be created or written.</exception>
     public static FileStream? Lock(string folder) => Try(() => FolderLock.Take(folder));
 
-    /// <summary>Verifies that journals can be opened at all, before a node chooses its data folder.</summary>
-    /// <exception cref="StartupException">They can't.</exception>
-    public static void Require(INodeJournals journals) => Try(journals.Require);
-
     /// <inheritdoc cref="Try{T}"/>
     public static void Try(Action use) => Try(() =>
     {

@@ -11,7 +11,7 @@ namespace Raft.Host.Hosting;
 internal sealed class RestoreFolder : IDisposable
 {
     /// <summary>What an empty folder may have: from the file system, from a node that was refused, from a restore.</summary>
-    private static readonly string[] Harmless = ["lost+found", FolderLock.LockFile, DataFolder.UnfinishedRestore];
+    private static readonly string[] Harmless = ["lost+found", FolderLock.LockFile, ServiceFolder.UnfinishedRestore];
 
     private readonly string _path;
     private readonly bool _isNew;
@@ -32,7 +32,7 @@ internal sealed class RestoreFolder : IDisposable
     }
 
     /// <summary>The data folder to write.</summary>
-    public string Unfinished => Path.Combine(_path, DataFolder.UnfinishedRestore);
+    public string Unfinished => Path.Combine(_path, ServiceFolder.UnfinishedRestore);
 
     /// <summary>Returns whether a folder is missing, or has nothing that a restore could destroy.</summary>
     public static bool IsEmpty(string path) =>

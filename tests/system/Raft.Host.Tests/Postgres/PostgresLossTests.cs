@@ -1,10 +1,12 @@
 using Npgsql;
+using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
+using Raft.Host.Hosting;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
@@ -43,6 +45,32 @@ public sealed class PostgresLossTests : IDisposable
         Run("n1", database, appends: 3);
 
         Assert.Null(LossIn("new", database));
+    }
+
+    [PostgresFact]
+    public async Task A_folder_of_another_group_is_refused_and_has_lost_nothing_afterwards()
+    {
+        var (database, other) = (await DatabaseAsync(), new GroupId("other"));
+        Run("n1", database, appends: 3);
+        var journals = new OwnJournals(new PostgresJournals(database, node => $"raft/{other}/{node}", new JournalHost()), other);
+
+        var refused = Assert.Throws<RaftConfigurationException>(() => journals.Open(_root.File("n1"), new("n1"), wasThere: true));
+
+        Assert.Contains("has the group default, not other.", refused.Message, StringComparison.Ordinal);
+        Assert.Null(LossIn("n1", database));
+    }
+
+    [PostgresFact]
+    public async Task A_new_journal_is_warned_of_only_if_its_node_has_one_of_another_group_in_the_same_cluster()
+    {
+        var (database, warnings) = (await DatabaseAsync(), new List<string>());
+        Run("n1", database, appends: 3);
+
+        foreach (var journal in new[] { Id, "raft/default/n2", "staging/other/n1", "raft/other/n1" })
+            PostgresMonitor.Begin(database, journal, _root.File($"new/{journal}"), new() { Warn = warnings.Add }).Dispose();
+
+        var warning = Assert.Single(warnings, line => line.Contains("begins empty", StringComparison.Ordinal));
+        Assert.Contains($"has {Id} and no journal raft/other/n1", warning, StringComparison.Ordinal);
     }
 
     [PostgresFact]

@@ -1,4 +1,7 @@
+using Raft.Actors.Sqlite;
+using Raft.Host.Hosting;
 using Raft.Host.Tests.Commands;
+using Raft.Host.Tests.Storage.Services;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -133,12 +136,24 @@ public class BadStartTests
     {
         using var data = new TempFolder();
         await (await Runner.StartNodeAsync(Node(data))).DisposeAsync();
-        const string Refusal = "has the group default, not other. Set RAFT_GROUP to default.";
+        const string Refusal = "has the group default, not other. Set RAFT_GROUP to default;";
 
-        await ExpectAsync(Failed, Refusal, ["recover", "--data", data.Path], new() { ["RAFT_GROUP"] = "other" });
-        await ExpectAsync(Failed, Refusal, ["node"], Node(data, ("RAFT_GROUP", "other")));
+        await ExpectAsync(BadUsage, Refusal, ["recover", "--data", data.Path], new() { ["RAFT_GROUP"] = "other" });
+        await ExpectAsync(BadUsage, Refusal, ["node"], Node(data, ("RAFT_GROUP", "other")));
 
         await using var again = await Runner.StartNodeAsync(Node(data));
+    }
+
+    [Fact]
+    public async Task The_data_folder_of_a_service_is_refused_and_remains_that_of_a_service()
+    {
+        using var data = new TempFolder();
+        await (await JournalService.StartAsync(akka =>
+            JournalService.AddGroups(akka.WithSqliteJournal(data.Path), "n1", JournalService.Members(1), "shop"))).DisposeAsync();
+
+        await ExpectAsync(BadUsage, "is the data folder of a service", ["node"], Node(data, ("RAFT_GROUP", "shop")));
+
+        Assert.True(DataFolder.IsOfService(data.Path));
     }
 
     [Fact]
