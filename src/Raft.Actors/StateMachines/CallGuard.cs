@@ -24,6 +24,7 @@ internal sealed class CallGuard
     private ApplyMarker? _marker;
     private CommandId _fatal;
     private bool _canSkip = true;
+    private bool _hasWarned;
 
     public CallGuard(CallLimits limits, IActionScheduler scheduler, ILoggingAdapter log)
     {
@@ -116,6 +117,10 @@ internal sealed class CallGuard
         var result = machine.Apply(context, entry.Command);
         _marker?.Leave(entry.Index);
         _watchdog.Leave();
+        if (!context.IsUnreadable || _hasWarned) return result;
+        _hasWarned = true;
+        _log.Warning("{Node} can't read {Command} of group {Group}, and ignores it and others like it. If they are valid, run a "
+            + "build that reads them before a snapshot drops them.", _limits.Node, Describe(context), _limits.Group);
         return result;
     }
 

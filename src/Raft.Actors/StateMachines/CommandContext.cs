@@ -131,6 +131,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>The command's type or its name, for the same messages; null if the state machine does not tell it.</summary>
     internal object? CommandType { get; set; }
 
+    /// <summary>Whether the state machine could not read the command.</summary>
+    internal bool IsUnreadable { get; set; }
+
     /// <summary>Whether replicas don't compare the result, because another program may give another one.</summary>
     internal bool MayDiffer { get; set; }
 

@@ -62,19 +62,19 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaft
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        TCommand typed;
+        TCommand? typed = default;
         try
         {
             typed = codec.Read<TCommand>(new ReadOnlySequence<byte>(command));
+            (context.CommandType, context.IsUnreadable) = (typed?.GetType(), typed is null);
         }
         catch (FormatException)
         {
             // An exception would stop this node and all others, for good.
-            return WriteUnreadable();
+            context.IsUnreadable = true;
         }
 
-        context.CommandType = typed?.GetType();
-        return typed is null ? WriteUnreadable() : codec.Write(Apply(context, typed));
+        return context.IsUnreadable ? WriteUnreadable() : codec.Write(Apply(context, typed!));
     }
 
     /// <inheritdoc/>

@@ -156,6 +156,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
             return answer;
         }
 
+        context.IsUnreadable = parsed is null;
         var outcome = Apply(context, parsed, isSkipped: false);
 
         // The version upgrade mends replicas whose handlers gave different results, but a sum of those would differ for good.

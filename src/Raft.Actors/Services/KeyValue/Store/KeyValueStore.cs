@@ -106,7 +106,8 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        if (!TryParse(Command.Parser, command, out var parsed)) return Result(WriteOutcome.Invalid, 0);
+        context.IsUnreadable = !TryParse(Command.Parser, command, out var parsed);
+        if (context.IsUnreadable) return Result(WriteOutcome.Invalid, 0);
         Raise(parsed.Version);
         var result = parsed.OperationCase switch
         {

@@ -53,6 +53,19 @@ public sealed class CallGuardTests : IDisposable
     }
 
     [Fact]
+    public void The_first_command_that_the_state_machine_can_not_read_is_warned_of()
+    {
+        var test = new TestGuards();
+        var foreign = Entry with { Command = TextMachine.Bytes("\"seat\"") };
+        Apply(test, () => { });
+        Assert.Empty(test.Lines);
+
+        for (var i = 0; i < 2; i++) test.Integrity.Guards.Calls.Apply(new Calling(() => { }), new(foreign.Index), foreign);
+
+        Assert.StartsWith("WarningLevel: n1 can't read command", Assert.Single(test.Lines));
+    }
+
+    [Fact]
     public void A_query_that_does_not_return_is_named_too()
     {
         var test = new TestGuards();
