@@ -22,10 +22,7 @@ internal static class SnapshotDocument
             [503] = "The node took no snapshot: it is unavailable or does not respond, there is no leader, nothing is "
                 + "committed yet, or its state machine failed to write one. `detail` says why.",
         },
-        ProblemExamples = new Dictionary<int, ProblemExample>
-        {
-            [503] = new("No snapshot", "n1 knows of no committed entry yet; try again once it has heard from a leader."),
-        },
+        ProblemExamples = NoSnapshot,
     };
 
     public static RouteDocument Backup => new("getBackup", "Snapshots", "Download a backup")
@@ -48,9 +45,9 @@ internal static class SnapshotDocument
             [503] = "The node took no snapshot: it is unavailable or does not respond, no leader confirms its state, nothing is "
                 + "committed yet, or its state machine failed to write one. `detail` says why.",
         },
-        ProblemExamples = new Dictionary<int, ProblemExample>
-        {
-            [503] = new("No snapshot", "n1 knows of no committed entry yet; try again once it has heard from a leader."),
-        },
+        ProblemExamples = NoSnapshot,
     };
+
+    private static Dictionary<int, ProblemExample> NoSnapshot =>
+        new() { [503] = new("No snapshot", "n1 knows of no committed entry yet; try again once it has heard from a leader.") };
 }
