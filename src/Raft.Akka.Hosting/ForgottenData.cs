@@ -11,9 +11,12 @@ namespace Raft.Hosting;
 internal static class ForgottenData
 {
     private const string JournalFile = "journal.db";
-    private const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
+    public const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
 
     public static bool HasSqliteJournal(string folder) => File.Exists(Path.Combine(folder, JournalFile));
+
+    /// <summary>Returns whether groups have used a folder with a journal in PostgreSQL.</summary>
+    public static bool HasPostgresJournal(string folder) => File.Exists(Path.Combine(folder, "postgres", "journal-groups"));
 
     /// <param name="data">The folder that has a folder for each node.</param>
     /// <param name="node">The node's id.</param>
@@ -21,12 +24,13 @@ internal static class ForgottenData
     /// <exception cref="RaftConfigurationException">The node has no folder, and a journal may be its own.</exception>
     public static void CheckFolder(string data, string node, bool isSole)
     {
+        static bool HasJournal(string folder) => HasSqliteJournal(folder) || HasPostgresJournal(folder);
         if (!Directory.Exists(data) || Directory.Exists(Path.Combine(data, node))) return;
-        if (HasSqliteJournal(data))
+        if (HasJournal(data))
             throw new RaftConfigurationException(
                 $"{data} has a journal, but Raft:Data must have a folder for each node. Move its files to "
                 + $"{Path.Combine(data, node)}, and keep the node's id.");
-        if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasSqliteJournal) is { } other)
+        if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasJournal) is { } other)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
                 + $"{Path.GetFileName(other)}; {ToBeginEmpty}");
@@ -55,29 +59,35 @@ internal static class ForgottenData
     /// <param name="log">The log.</param>
     public static string? WhyGroupsAreOverlooked(ActorSystem system, string? actors, ILogger log)
     {
-        // Groups that are created at run time have any names.
         if (JournalSetup.FolderOf(system) is not { } folder
-            || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: { Kinds: not { Count: > 0 } } hosted })
+            || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: var hosted })
             return null;
         var stored = JournalSetup.GroupsIn(JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
+
+        // The ids of groups that were created at run time end with a log index.
+        if (hosted.Kinds is not null) stored = [.. stored.Where(name => Numbered(name, '.') is null)];
         string[] lacking = [.. stored.Where(name => !hosted.Groups.Any(group => Matches(group, name)))];
         var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
         if (actors is not null && set is not null && !stored.Any(name => SetOf(name) == actors))
-            return $"{folder} has the groups of '{set}', and none of '{actors}'. Set Raft:Actors:Name to {set}; or if they are "
-                + $"not actors, keep them in the program for one more start; {ToBeginEmpty}";
+            return $"{folder} has the groups of '{set}', and none of '{actors}'. If they are actors, set Raft:Actors:Name to "
+                + $"{set}; if not, keep them in the program for one more start; {ToBeginEmpty}";
 
-        // With a system group, a node has replicas of only some groups, and its readiness names those that the program lacks.
-        if (lacking.Length == 0 || stored.Contains(RaftGroups.SystemGroup)) return null;
+        // With placement, a node has replicas of only some groups, and its readiness names those that the program lacks.
+        bool IsPlaced(NamedGroup one) => RaftConfig.IsPlaced(system.Settings.Config.WithFallback(RaftConfig.Reference), one.Id);
+        if (lacking.Length == 0 || (stored.Contains(RaftGroups.SystemGroup) && hosted.Groups.Any(IsPlaced))
+            || hosted.Groups.FirstOrDefault(group => !stored.Any(name => Matches(group, name))) is not { } added)
+            return null;
         if (lacking.Length == stored.Length)
             return $"{folder} has the group '{lacking[0]}', and none that the program names. Keep that name; {ToBeginEmpty}";
-        if (hosted.Groups.FirstOrDefault(group => !stored.Any(name => Matches(group, name))) is { } added)
-            log.Doubtful($"The group '{added.Id}' is new, and the data of '{lacking[0]}' is unused. A group can't be renamed.");
+        log.Doubtful($"The group '{added.Id}' is new, and the data of '{lacking[0]}' is unused. A group can't be renamed.");
         return null;
     }
 
     private static bool Matches(NamedGroup group, string name) =>
         group.Set is { } set ? SetOf(name) == set.Name : group.Id.Value == name;
 
-    private static string? SetOf(string group) =>
-        group.LastIndexOf('-') is > 0 and var dash && uint.TryParse(group.AsSpan(dash + 1), out _) ? group[..dash] : null;
+    private static string? SetOf(string group) => Numbered(group, '-');
+
+    private static string? Numbered(string group, char separator) =>
+        group.LastIndexOf(separator) is > 0 and var end && ulong.TryParse(group.AsSpan(end + 1), out _) ? group[..end] : null;
 }

@@ -30,8 +30,9 @@ internal sealed class ServiceRuntime
         _plan = PlacementPlan.Of(system.Settings.Config, present);
         _ignoresOtherSections = _plan is not null || present.Groups.Any(group => group.Options.IgnoresOtherSections);
         NamedGroup[] named = [.. _plan is null ? present.Groups : present.Groups.Union([_plan.System])];
-        if (named.CountBy(group => group.Id).FirstOrDefault(id => id.Value > 1) is { Value: > 1, Key: var twice })
-            throw new RaftConfigurationException($"WithRaft names the group {twice} twice; each group is started once.");
+        if (named.Union(Optional.All).GroupBy(group => group.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            throw new RaftConfigurationException($"WithRaft names the group {twice.Key} twice; each group is started once."
+                + (twice.Any(group => group.Set is { HasOptionalGroups: true }) ? " Actors reserve it unless Groups is 1." : ""));
 
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);

@@ -65,7 +65,7 @@ public sealed class DeployTests : IDisposable
         JsonSerializer.Deserialize<DeployTests_IWiderProxy.PayCall>("""{"Amount":1}"""));
 
     [Theory, Trait(Lane.Name, Lane.CI)]
-    [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'. Set Raft:Actors:Name to actors;")]
+    [InlineData("Actors:Name=tills", "none of 'tills'. If they are actors, set Raft:Actors:Name to actors;")]
     [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'.", "Placement=true")]
     [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]
     [InlineData("Data=data/n1", "has a journal, but Raft:Data must have a folder for each node.")]

@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Hosting.Tests.Typed;
 
 namespace Raft.Hosting.Tests.Hosts;
 
@@ -41,6 +43,31 @@ public sealed class GroupNamesTests : IDisposable
         await using var service = await Service.StartAsync(renamed);
 
         Assert.Contains("The group 'seats' is new, and the data of 'tickets' is unused.", Logged, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_service_that_creates_groups_keeps_them_and_is_refused_another_name_for_its_actors()
+    {
+        static void Configure(RaftBuilder raft) =>
+            raft.AddActors(actors => actors.Add<Counter>()).AddGroups(groups => groups.AddKind<KeyValueStore>("store"));
+        await using (var first = await Service.StartAsync(_root, Configure))
+            await first.Get<RaftGroups>().CreateAsync("tenant-7", "store");
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => Service.StartAsync(_root, Configure, "Actors:Name=shop"));
+        await using var again = await Service.StartAsync(Build(raft => Configure(raft.AddLocks())));
+
+        Assert.Contains("has the groups of 'actors', and none of 'shop'.", refused.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("is unused", Logged, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_name_that_the_actors_reserve_is_refused_at_the_first_start()
+    {
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(
+            _root, raft => raft.AddActors(actors => actors.Add<Counter>()).AddStateMachine<KeyValueStore>("actors-1")));
+
+        Assert.EndsWith("Actors reserve it unless Groups is 1.", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -170,6 +170,20 @@ public sealed class ServiceTests : IDisposable
             "has this node's journal, but Raft:Postgres names another one", refused.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("n1", "is in PostgreSQL. Set Raft:Postgres;")]
+    [InlineData("web", "has the journal of web, and none of n1.")]
+    public async Task A_node_whose_journal_is_in_PostgreSQL_does_not_begin_an_empty_one(string node, string why)
+    {
+        var marks = Directory.CreateDirectory(_root.File($"data/{node}/postgres"));
+        await File.WriteAllTextAsync(Path.Combine(marks.FullName, "journal-groups"), $"raft-actors-0-{node}\n");
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(_root, Counters));
+
+        Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+        Assert.False(File.Exists(_root.File("data/n1/journal.db")));
+    }
+
     [Fact]
     public void The_result_of_a_committed_command_stops_no_node_by_losing_its_type() => Assert.Equal(
         "7"u8, ((IStateMachine)new Echo()).Apply(new CommandContext(new(1), new(1), TimeSpan.Zero), "7"u8.ToArray()).Span);
