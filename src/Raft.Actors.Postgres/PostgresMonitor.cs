@@ -95,7 +95,7 @@ internal sealed class PostgresMonitor : INodeJournal
         var monitor = new PostgresMonitor(database, dataFolder, host);
         try
         {
-            monitor.Begin(persistenceId, known: [persistenceId]);
+            monitor.Begin(persistenceId, known: [persistenceId], hasOneGroup: true);
             return monitor;
         }
         catch
@@ -204,7 +204,7 @@ internal sealed class PostgresMonitor : INodeJournal
     }
 
     /// <summary>Locks the first journal and releases it again, for the plugin.</summary>
-    private void Begin(string first, string[] known)
+    private void Begin(string first, string[] known, bool hasOneGroup = false)
     {
         lock (_once)
         {
@@ -219,7 +219,7 @@ internal sealed class PostgresMonitor : INodeJournal
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
                 _marks?.Begin(first, highest);
-                if (highest.Values.Sum() == 0) WarnOfOtherGroup(session, first);
+                if (hasOneGroup || highest.Values.Sum() == 0) WarnOfOtherGroup(session, first);
                 return NodeRows.NotedLosses(connection);
             });
         }
@@ -231,8 +231,8 @@ internal sealed class PostgresMonitor : INodeJournal
         var separator = journal.Contains('/', StringComparison.Ordinal) ? '/' : '-';
         var parts = journal.Split(separator);
         var others = session.NamesWith(parts[0] + separator).Where(name => name.Split(separator)[^1] == parts[^1]);
-        if (others.FirstOrDefault() is { } other)
-            _host.Warn($"{Database.Name} has {other} and no journal {journal}, which begins empty. Check the group's name.");
+        if (others.FirstOrDefault(name => name != journal) is { } other)
+            _host.Warn($"{Database.Name} has {other}, but this node uses {journal}. If its data is missing, correct the group.");
     }
 
     private void Mark(PostgresMarks marks)

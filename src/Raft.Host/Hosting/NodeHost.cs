@@ -41,14 +41,9 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>The node as a member: its id, and the address that its peers connect to.</summary>
-    public RaftMember Self
-    {
-        get
-        {
-            var address = ((ExtendedActorSystem)System).Provider.DefaultAddress;
-            return new RaftMember(Data.Node, address.Host!, address.Port!.Value);
-        }
-    }
+    public RaftMember Self => new(Data.Node, OwnAddress.Host!, OwnAddress.Port!.Value);
+
+    private Address OwnAddress => ((ExtendedActorSystem)System).Provider.DefaultAddress;
 
     /// <summary>The processes of the Akka cluster that the node saw last.</summary>
     public KnownMembers KnownMembers { get; }

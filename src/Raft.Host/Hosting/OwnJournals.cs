@@ -20,9 +20,9 @@ internal sealed class OwnJournals(INodeJournals journals, GroupId group) : INode
         var groups = JournalSetup.GroupsIn(names, node.Value);
         if (groups.FirstOrDefault(name => name != group.Value) is not { } other) return journals.Open(folder, node, wasThere);
         if (!groups.Contains(group.Value))
-            throw new RaftConfigurationException($"The data folder {folder} has the group {other}, not {group}. Set RAFT_GROUP "
-                + $"to {other}; or if the cluster has no such group, use an empty folder.");
-        ProgramLog.Warn($"The node runs the group {group}, and its folder also has {other}. Check RAFT_GROUP.");
+            throw new RaftConfigurationException($"The data folder {folder} has the group {other}, not {group}. If your data is "
+                + $"in {other}, set RAFT_GROUP to that. If not, move the folder away, and repeat the restore if one wrote it.");
+        ProgramLog.Warn($"The data folder also has the group {other}. Use that as RAFT_GROUP only if it is not a service's.");
         return journals.Open(folder, node, wasThere);
     }
 }

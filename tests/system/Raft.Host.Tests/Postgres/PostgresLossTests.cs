@@ -61,16 +61,21 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     [PostgresFact]
-    public async Task A_new_journal_is_warned_of_only_if_its_node_has_one_of_another_group_in_the_same_cluster()
+    public async Task A_node_is_warned_at_each_start_while_it_has_a_journal_of_another_group_in_its_cluster()
     {
         var (database, warnings) = (await DatabaseAsync(), new List<string>());
         Run("n1", database, appends: 3);
 
-        foreach (var journal in new[] { Id, "raft/default/n2", "staging/other/n1", "raft/other/n1" })
+        void Start(string journal) =>
             PostgresMonitor.Begin(database, journal, _root.File($"new/{journal}"), new() { Warn = warnings.Add }).Dispose();
 
-        var warning = Assert.Single(warnings, line => line.Contains("begins empty", StringComparison.Ordinal));
-        Assert.Contains($"has {Id} and no journal raft/other/n1", warning, StringComparison.Ordinal);
+        foreach (var journal in new[] { Id, "raft/default/n2", "staging/other/n1", "raft/other/n1" }) Start(journal);
+        Execute(database, "UPDATE raft_journal SET persistence_id = 'raft/other/n1' WHERE sequence_number = 1");
+        Start("raft/other/n1");
+
+        string[] ofGroups = [.. warnings.Where(line => line.Contains("correct the group", StringComparison.Ordinal))];
+        Assert.Equal(2, ofGroups.Length);
+        Assert.All(ofGroups, line => Assert.Contains($"{Id}, but this node uses raft/other/n1", line, StringComparison.Ordinal));
     }
 
     [PostgresFact]

@@ -136,7 +136,7 @@ public class BadStartTests
     {
         using var data = new TempFolder();
         await (await Runner.StartNodeAsync(Node(data))).DisposeAsync();
-        const string Refusal = "has the group default, not other. Set RAFT_GROUP to default;";
+        const string Refusal = "has the group default, not other. If your data is in default, set RAFT_GROUP to that.";
 
         await ExpectAsync(BadUsage, Refusal, ["recover", "--data", data.Path], new() { ["RAFT_GROUP"] = "other" });
         await ExpectAsync(BadUsage, Refusal, ["node"], Node(data, ("RAFT_GROUP", "other")));
