@@ -11,25 +11,28 @@ namespace Raft.Hosting;
 internal static class ForgottenData
 {
     private const string JournalFile = "journal.db";
-    public const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
+    private const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
 
     public static bool HasSqliteJournal(string folder) => File.Exists(Path.Combine(folder, JournalFile));
 
     /// <summary>Returns whether groups have used a folder with a journal in PostgreSQL.</summary>
     public static bool HasPostgresJournal(string folder) => File.Exists(Path.Combine(folder, "postgres", "journal-groups"));
 
-    /// <param name="data">The folder that has a folder for each node.</param>
+    /// <param name="settings">The service's settings.</param>
     /// <param name="node">The node's id.</param>
     /// <param name="isSole">Whether the node is the whole service, so that no other node has a folder beside its own.</param>
-    /// <exception cref="RaftConfigurationException">The node has no folder, and a journal may be its own.</exception>
-    public static void CheckFolder(string data, string node, bool isSole)
+    /// <exception cref="RaftConfigurationException">The settings lead to no journal, and one may be the node's own.</exception>
+    public static void CheckFolder(ServiceSettings settings, string node, bool isSole)
     {
         static bool HasJournal(string folder) => HasSqliteJournal(folder) || HasPostgresJournal(folder);
-        if (!Directory.Exists(data) || Directory.Exists(Path.Combine(data, node))) return;
+        var (data, own) = (settings.Data, Path.Combine(settings.Data, node));
+        if (settings.Postgres is null && HasPostgresJournal(own) && !HasSqliteJournal(own))
+            throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; {ToBeginEmpty}");
+        if (!Directory.Exists(data) || Directory.Exists(own)) return;
         if (HasJournal(data))
             throw new RaftConfigurationException(
                 $"{data} has a journal, but Raft:Data must have a folder for each node. Move its files to "
-                + $"{Path.Combine(data, node)}, and keep the node's id.");
+                + $"{own}, and keep the node's id.");
         if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasJournal) is { } other)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
@@ -51,8 +54,8 @@ internal static class ForgottenData
     }
 
     /// <summary>
-    /// Returns a sentence if the journal has no group of the actors but a set that the program lacks, or has only groups that the
-    /// program lacks. Any other new group beside a lacking one may be meant, so that is only logged.
+    /// Returns a sentence if the journal is another cluster's, has another set instead of the actors', or has only groups that
+    /// the program lacks. Any other lacking group may be meant, so that is only logged.
     /// </summary>
     /// <param name="system">The ActorSystem, whose groups have not started.</param>
     /// <param name="actors">The name of the actors' groups; null if there are none.</param>
@@ -62,32 +65,35 @@ internal static class ForgottenData
         if (JournalSetup.FolderOf(system) is not { } folder
             || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: var hosted })
             return null;
-        var stored = JournalSetup.GroupsIn(JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
+        string[] names = [.. JournalSetup.JournalOf(system)!.Names];
+        var clusters = hosted.Groups
+            .Select(group => RaftConfig.ForGroup(system.Settings.Config, group.Id).GetString("raft.journal-cluster") ?? "");
+        var stored = JournalSetup.GroupsIn(names, Path.GetFileName(folder));
+        if (stored.Length > 0 && !clusters.Intersect(names.Select(ClusterOf)).Any())
+            return $"{folder} has the journal {names[0]}. Set Raft:JournalCluster to '{ClusterOf(names[0])}'; {ToBeginEmpty}";
 
-        // The ids of groups that were created at run time end with a log index.
-        if (hosted.Kinds is not null) stored = [.. stored.Where(name => Numbered(name, '.') is null)];
-        string[] lacking = [.. stored.Where(name => !hosted.Groups.Any(group => Matches(group, name)))];
+        // The program doesn't name the system group, nor groups created at run time, whose ids end with a log index.
+        bool IsCreated(string name) => Stem(name, '.') is { } stem && hosted.Groups.All(one => Stem(one.Id.Value, '.') != stem);
+        string[] lacking = [.. stored.Where(name => !hosted.Groups.Any(group => Matches(group, name))
+            && !(stored.Contains(RaftGroups.SystemGroup) && (name == RaftGroups.SystemGroup || IsCreated(name))))];
+        if (lacking.Length == 0) return null;
         var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
         if (actors is not null && set is not null && !stored.Any(name => SetOf(name) == actors))
             return $"{folder} has the groups of '{set}', and none of '{actors}'. If they are actors, set Raft:Actors:Name to "
                 + $"{set}; if not, keep them in the program for one more start; {ToBeginEmpty}";
-
-        // With placement, a node has replicas of only some groups, and its readiness names those that the program lacks.
-        bool IsPlaced(NamedGroup one) => RaftConfig.IsPlaced(system.Settings.Config.WithFallback(RaftConfig.Reference), one.Id);
-        if (lacking.Length == 0 || (stored.Contains(RaftGroups.SystemGroup) && hosted.Groups.Any(IsPlaced))
-            || hosted.Groups.FirstOrDefault(group => !stored.Any(name => Matches(group, name))) is not { } added)
-            return null;
         if (lacking.Length == stored.Length)
             return $"{folder} has the group '{lacking[0]}', and none that the program names. Keep that name; {ToBeginEmpty}";
-        log.Doubtful($"The group '{added.Id}' is new, and the data of '{lacking[0]}' is unused. A group can't be renamed.");
+        log.Doubtful($"The program does not name the group '{lacking[0]}', so its data is unused. A group can't be renamed.");
         return null;
     }
 
     private static bool Matches(NamedGroup group, string name) =>
         group.Set is { } set ? SetOf(name) == set.Name : group.Id.Value == name;
 
-    private static string? SetOf(string group) => Numbered(group, '-');
+    private static string ClusterOf(string journal) => journal.Split('/') is [var cluster, _, _] ? cluster : "";
 
-    private static string? Numbered(string group, char separator) =>
+    private static string? SetOf(string group) => Stem(group, '-');
+
+    private static string? Stem(string group, char separator) =>
         group.LastIndexOf(separator) is > 0 and var end && ulong.TryParse(group.AsSpan(end + 1), out _) ? group[..end] : null;
 }

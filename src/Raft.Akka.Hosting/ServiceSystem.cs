@@ -78,13 +78,10 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         if ((hasOwn || settings.Postgres is not null) && folder is not null && ForgottenData.HasSqliteJournal(folder))
             throw new RaftConfigurationException(
                 $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. Remove "
-                + "that, or move the data with a backup and a restore, and delete the folder.");
+                + "that, or move the data with a backup and a restore, and delete the folder."
+                + (ForgottenData.HasPostgresJournal(folder) ? " If the data is in PostgreSQL, move journal* away instead." : ""));
         if (hasOwn) return;
-        if (settings.Postgres is null && folder is not null && ForgottenData.HasPostgresJournal(folder)
-            && !ForgottenData.HasSqliteJournal(folder))
-            throw new RaftConfigurationException(
-                $"The journal of {folder} is in PostgreSQL. Set Raft:Postgres; {ForgottenData.ToBeginEmpty}");
-        if (node is not null) ForgottenData.CheckFolder(settings.Data, node, settings.IsSoleIn(given));
+        if (node is not null) ForgottenData.CheckFolder(settings, node, settings.IsSoleIn(given));
         if (node is not null) ForgottenData.RequireFirstNode(settings);
         if (settings.Postgres is { } database) akka.WithPostgresJournal(database, journal => journal.Folder = folder);
         else if (folder is null) akka.WithSqliteJournalOfReplica(settings.Data);

@@ -31,8 +31,9 @@ internal sealed class ServiceRuntime
         _ignoresOtherSections = _plan is not null || present.Groups.Any(group => group.Options.IgnoresOtherSections);
         NamedGroup[] named = [.. _plan is null ? present.Groups : present.Groups.Union([_plan.System])];
         if (named.Union(Optional.All).GroupBy(group => group.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
-            throw new RaftConfigurationException($"WithRaft names the group {twice.Key} twice; each group is started once."
-                + (twice.Any(group => group.Set is { HasOptionalGroups: true }) ? " Actors reserve it unless Groups is 1." : ""));
+            throw new RaftConfigurationException(twice.Count(group => group.Set is { HasOptionalGroups: true }) == 1
+                ? $"The actors reserve the name {twice.Key}. Choose another; or if that group has data, set their Groups to 1."
+                : $"WithRaft names the group {twice.Key} twice; each group is started once.");
 
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);

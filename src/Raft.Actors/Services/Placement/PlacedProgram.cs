@@ -38,7 +38,8 @@ internal sealed record PlacedProgram(
     /// <summary>Returns why this process can't run a kind of group, as a clause with a full stop; null if it can.</summary>
     public string? WhyUnknown(string kind) =>
         Kinds.ContainsKey(kind) ? null
-        : kind.Contains(' ', StringComparison.Ordinal) ? $"this program has no {kind}."
+        : kind.Contains(' ', StringComparison.Ordinal)
+            ? $"this program has no {kind}. Deploy one that has it; or if none will, delete its data with raft groups drop."
         : Kinds.Keys.Where(NameRule.IsValid).Order(StringComparer.Ordinal).ToArray() is [_, ..] known
             ? $"this program knows no kind of group named {kind}, only {string.Join(", ", known)}."
         : $"this program knows no kind of group named {kind}.";

@@ -34,15 +34,22 @@ public sealed class GroupNamesTests : IDisposable
         Assert.Contains("has the group 'tickets', and none that the program names.", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_new_group_beside_one_that_the_program_has_lost_is_warned_of()
+    [Theory]
+    [InlineData("tickets", "seats", false)]
+    [InlineData("orders.1", "orders.2", true)]
+    public async Task A_group_that_the_program_has_lost_beside_others_is_warned_of_at_each_start(
+        string former, string renamed, bool createsGroups)
     {
-        await (await Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>("tickets").AddLocks())).DisposeAsync();
+        Action<RaftBuilder> With(string group) => raft =>
+            (createsGroups ? raft.AddGroups(groups => groups.AddKind<KeyValueStore>("store")) : raft.AddLocks())
+            .AddStateMachine<KeyValueStore>(group);
+        await using (var first = await Service.StartAsync(_root, With(former)))
+            await new KeyValueClient(first.Get<RaftGroups>().GetClient(former)).PutAsync("a", new byte[1], WriteCondition.None);
+        await (await Service.StartAsync(_root, With(renamed))).DisposeAsync();
 
-        var renamed = Build(raft => raft.AddStateMachine<KeyValueStore>("seats").AddLocks());
-        await using var service = await Service.StartAsync(renamed);
+        await using var service = await Service.StartAsync(Build(With(renamed)));
 
-        Assert.Contains("The group 'seats' is new, and the data of 'tickets' is unused.", Logged, StringComparison.Ordinal);
+        Assert.Contains($"does not name the group '{former}', so its data is unused.", Logged, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -67,7 +74,7 @@ public sealed class GroupNamesTests : IDisposable
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(
             _root, raft => raft.AddActors(actors => actors.Add<Counter>()).AddStateMachine<KeyValueStore>("actors-1")));
 
-        Assert.EndsWith("Actors reserve it unless Groups is 1.", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The actors reserve the name actors-1.", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
