@@ -79,7 +79,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             throw new RaftConfigurationException(
                 $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. Remove "
                 + "that, or move the data with a backup and a restore, and delete the folder."
-                + (ForgottenData.HasPostgresJournal(folder) ? " If the data is in PostgreSQL, move journal* away instead." : ""));
+                + (ForgottenData.HasPostgresJournal(folder) ? " If PostgreSQL has the data, move journal* away instead." : ""));
         if (hasOwn) return;
         if (node is not null) ForgottenData.CheckFolder(settings, node, settings.IsSoleIn(given));
         if (node is not null) ForgottenData.RequireFirstNode(settings);

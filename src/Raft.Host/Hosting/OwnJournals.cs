@@ -7,7 +7,7 @@ using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
-/// <summary>Opens only folders that are new or have the program's group. The others are refused before anything changes.</summary>
+/// <summary>Opens only folders that are new or have the program's group. Others are refused before anything changes.</summary>
 internal sealed class OwnJournals(INodeJournals journals, GroupId group) : INodeJournals
 {
     /// <exception cref="RaftConfigurationException">The folder is not the group's. Replicas must not just skip it.</exception>
