@@ -219,20 +219,20 @@ internal sealed class PostgresMonitor : INodeJournal
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
                 _marks?.Begin(first, highest);
-                if (hasOneGroup || highest.Values.Sum() == 0) WarnOfOtherGroup(session, first);
+                if (highest.Values.Sum() == 0) WarnOfOtherJournal(session, first, prefix: "");
+                else if (hasOneGroup) WarnOfOtherJournal(session, first, first.Split('/')[0] + "/");
                 return NodeRows.NotedLosses(connection);
             });
         }
     }
 
-    /// <summary>A new data folder can't tell a misspelt group from a further one in the same database.</summary>
-    private void WarnOfOtherGroup(PostgresSession session, string journal)
+    /// <summary>A new data folder can't tell a misspelt group or cluster from a further one in the same database.</summary>
+    private void WarnOfOtherJournal(PostgresSession session, string journal, string prefix)
     {
-        var separator = journal.Contains('/', StringComparison.Ordinal) ? '/' : '-';
-        var parts = journal.Split(separator);
-        var others = session.NamesWith(parts[0] + separator).Where(name => name.Split(separator)[^1] == parts[^1]);
-        if (others.FirstOrDefault(name => name != journal) is { } other)
-            _host.Warn($"{Database.Name} has {other}, but this node uses {journal}. If its data is missing, correct the group.");
+        static string NodeOf(string name) => name.Split(name.Contains('/', StringComparison.Ordinal) ? '/' : '-')[^1];
+        var inUse = session.NamesWith(prefix).Where(name => !name.StartsWith("before-", StringComparison.Ordinal));
+        if (inUse.FirstOrDefault(name => name != journal && NodeOf(name) == NodeOf(journal)) is { } other)
+            _host.Warn($"{Database.Name} has {other}, but this node uses {journal}. If its data is missing, correct the name.");
     }
 
     private void Mark(PostgresMarks marks)

@@ -70,7 +70,7 @@ internal static class ForgottenData
             .Select(group => RaftConfig.ForGroup(system.Settings.Config, group.Id).GetString("raft.journal-cluster") ?? "");
         var stored = JournalSetup.GroupsIn(names, Path.GetFileName(folder));
         if (stored.Length > 0 && !clusters.Intersect(names.Select(ClusterOf)).Any())
-            return $"{folder} has the journal {names[0]}. Set Raft:JournalCluster to '{ClusterOf(names[0])}'; {ToBeginEmpty}";
+            return $"{folder} has the journal {names[0]}. Keep its Raft:JournalCluster; or if that was wrong, use a new folder.";
 
         // The program doesn't name the system group, nor groups created at run time, whose ids end with a log index.
         bool IsCreated(string name) => Stem(name, '.') is { } stem && hosted.Groups.All(one => Stem(one.Id.Value, '.') != stem);
@@ -83,7 +83,7 @@ internal static class ForgottenData
                 + $"{set}; if not, keep them in the program for one more start; {ToBeginEmpty}";
         if (lacking.Length == stored.Length)
             return $"{folder} has the group '{lacking[0]}', and none that the program names. Keep that name; {ToBeginEmpty}";
-        log.Doubtful($"The program does not name the group '{lacking[0]}', so its data is unused. A group can't be renamed.");
+        log.Doubtful($"The data of {string.Join(", ", lacking)} is unused: the program has no such group, and can't rename one.");
         return null;
     }
 

@@ -77,9 +77,9 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             throw new RaftConfigurationException("AddAkka sets a journal, which Raft uses too. Remove it, or Raft:Postgres.");
         if ((hasOwn || settings.Postgres is not null) && folder is not null && ForgottenData.HasSqliteJournal(folder))
             throw new RaftConfigurationException(
-                $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. Remove "
-                + "that, or move the data with a backup and a restore, and delete the folder."
-                + (ForgottenData.HasPostgresJournal(folder) ? " If PostgreSQL has the data, move journal* away instead." : ""));
+                $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. "
+                + (ForgottenData.HasPostgresJournal(folder) ? "If PostgreSQL has the data, move the files journal* away. " : "")
+                + "To keep the folder's data, remove that setting, or move the data with a backup and a restore.");
         if (hasOwn) return;
         if (node is not null) ForgottenData.CheckFolder(settings, node, settings.IsSoleIn(given));
         if (node is not null) ForgottenData.RequireFirstNode(settings);

@@ -21,8 +21,8 @@ internal sealed class OwnJournals(INodeJournals journals, GroupId group) : INode
         if (groups.FirstOrDefault(name => name != group.Value) is not { } other) return journals.Open(folder, node, wasThere);
         if (!groups.Contains(group.Value))
             throw new RaftConfigurationException($"The data folder {folder} has the group {other}, not {group}. If your data is "
-                + $"in {other}, set RAFT_GROUP to that. If not, move the folder away, and repeat the restore if one wrote it.");
-        ProgramLog.Warn($"The data folder also has the group {other}. Use that as RAFT_GROUP only if it is not a service's.");
+                + $"in {other}, set RAFT_GROUP to that. If not, move the folder away, and repeat any restore with RAFT_GROUP.");
+        ProgramLog.Warn($"The folder also has the group {other}. If keys are missing and it is not a service's, set RAFT_GROUP.");
         return journals.Open(folder, node, wasThere);
     }
 }

@@ -61,7 +61,7 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     [PostgresFact]
-    public async Task A_node_is_warned_at_each_start_while_it_has_a_journal_of_another_group_in_its_cluster()
+    public async Task A_node_is_warned_of_its_journal_in_another_cluster_while_it_is_empty_and_in_another_group_always()
     {
         var (database, warnings) = (await DatabaseAsync(), new List<string>());
         Run("n1", database, appends: 3);
@@ -72,10 +72,13 @@ public sealed class PostgresLossTests : IDisposable
         foreach (var journal in new[] { Id, "raft/default/n2", "staging/other/n1", "raft/other/n1" }) Start(journal);
         Execute(database, "UPDATE raft_journal SET persistence_id = 'raft/other/n1' WHERE sequence_number = 1");
         Start("raft/other/n1");
+        Execute(database, "UPDATE raft_journal SET persistence_id = 'staging/other/n1' WHERE sequence_number = 2");
+        Start("staging/other/n1");
 
-        string[] ofGroups = [.. warnings.Where(line => line.Contains("correct the group", StringComparison.Ordinal))];
-        Assert.Equal(2, ofGroups.Length);
-        Assert.All(ofGroups, line => Assert.Contains($"{Id}, but this node uses raft/other/n1", line, StringComparison.Ordinal));
+        Assert.Equal(
+            ["staging/other/n1", "raft/other/n1", "raft/other/n1"],
+            warnings.Select(line => line.Split($"{Id}, but this node uses ")).Where(parts => parts.Length == 2)
+                .Select(parts => parts[1].Split('.')[0]));
     }
 
     [PostgresFact]

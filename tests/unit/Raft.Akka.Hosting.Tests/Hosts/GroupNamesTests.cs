@@ -49,7 +49,7 @@ public sealed class GroupNamesTests : IDisposable
 
         await using var service = await Service.StartAsync(Build(With(renamed)));
 
-        Assert.Contains($"does not name the group '{former}', so its data is unused.", Logged, StringComparison.Ordinal);
+        Assert.Contains($"The data of {former} is unused:", Logged, StringComparison.Ordinal);
     }
 
     [Fact]
