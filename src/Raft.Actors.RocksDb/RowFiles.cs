@@ -20,8 +20,6 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
 
     public IReadOnlyList<RowFile> All => files;
 
-    public long Bytes => files.Sum(file => file.Bytes);
-
     public static unsafe RowFiles Of(nint db)
     {
         var listed = Native.LiveFiles(db);

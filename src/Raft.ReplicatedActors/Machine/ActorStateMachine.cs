@@ -97,9 +97,6 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     /// <summary>The index of the newest command since this object exists.</summary>
     public LogIndex LastApplied { get; private set; }
 
-    /// <inheritdoc cref="ActorStore.Newest"/>
-    public (string Key, ActorRecord? Record) Newest => _store.Newest;
-
     /// <summary>All actors with their states, ordered by their keys.</summary>
     public IEnumerable<(string Key, ActorRecord Record)> Actors => _store.Actors.All;
 
@@ -143,7 +140,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);
+        (LastApplied, _store.Time) = (context.Index, context.Time);
         var parsed = Entries.ParseCommand(command);
         if (_store.LogsDecisions && parsed?.Decision is { } decision)
         {

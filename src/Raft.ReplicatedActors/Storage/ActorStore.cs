@@ -94,9 +94,6 @@ internal sealed class ActorStore
     /// <summary>The log time of the newest command since this object exists.</summary>
     public TimeSpan Time { get; set; }
 
-    /// <summary>The actor that the newest command was for, and its state afterwards; null if it does not exist.</summary>
-    public (string Key, ActorRecord? Record) Newest { get; set; }
-
     /// <exception cref="InvalidOperationException">
     /// This program is older than the group, and would reach another state.
     /// </exception>
@@ -161,7 +158,7 @@ internal sealed class ActorStore
             Resume(Totals.None);
             Recent.Clear();
             Restore(new SnapshotHeader());
-            (Groups, Version, Newest) = (0, 0, default);
+            (Groups, Version) = (0, 0);
         }
 
         if (Version == 0 && SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header))

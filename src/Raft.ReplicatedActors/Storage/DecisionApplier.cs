@@ -137,8 +137,7 @@ internal sealed class DecisionApplier(
         var isOutdated = sender is { Reminder.Length: > 0 } && change.Fired.Length == 0 && change.Inbox is null;
         if (!isOutdated && change.Inbox?.Kept is not { Status: InboxStatus.Queued })
             store.Recent.Add(context, key, type, sender, outcome);
-        if (change.StateCase == ActorChange.StateOneofCase.None) store.Newest = (key, exists ? record : null);
-        else Apply(context, key, change, exists ? record : null);
+        if (change.StateCase != ActorChange.StateOneofCase.None) Apply(context, key, change, exists ? record : null);
         if (change.Inbox is { } inbox) store.Inboxes.Apply(key, inbox);
     }
 
@@ -150,7 +149,6 @@ internal sealed class DecisionApplier(
         record = Perform(context, change, Revise(change, record));
         for (var i = 0; i < change.Steps.Count; i++) EndRetries(key, change.Steps[i]);
         if (change.Events is { } events) store.Events.Publish(key, events, context);
-        store.Newest = (key, change.IsDeleted ? null : record);
         if (change.IsDeleted)
         {
             foreach (var reminder in record.Reminders ?? []) context.Withdraw(reminder.Effect);

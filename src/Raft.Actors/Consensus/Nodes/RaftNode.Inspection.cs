@@ -27,10 +27,6 @@ internal sealed partial class RaftNode
 
     public ClusterConfiguration Members => _members.Current;
 
-    public Incarnation Incarnation => _members.Self;
-
-    public bool AwaitsReadmission => _members.AwaitsReadmission;
-
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _state.Current.PendingProposals();
 

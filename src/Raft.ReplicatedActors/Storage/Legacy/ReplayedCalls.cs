@@ -60,8 +60,7 @@ internal sealed class ReplayedCalls(
                 Rehearse(actor);
                 return result;
             });
-        store.Newest = (key, store.Actors.Find(key));
-        if (store.Newest.Record is null) _active.Forget(key);
+        if (store.Actors.Find(key) is null) _active.Forget(key);
         else if (!exists) store.OnCreated(call.Kind, call.Name);
         store.Recent.Add(context, key, found?.Handler.Name ?? call.Type, call, outcome.OutcomeCase);
         if (outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result && call.IfRefused is { } back)
