@@ -37,6 +37,10 @@ internal sealed record CatalogEntry(
     [JsonIgnore]
     public bool BelongsToProgram => Kind.Contains(' ', StringComparison.Ordinal);
 
+    /// <summary>Whether the group is one of a set, such as the groups of the replicated actors.</summary>
+    [JsonIgnore]
+    public bool IsOfSet => Kind.StartsWith("set ", StringComparison.Ordinal);
+
     /// <summary>The name under which the group's nodes run. No other group ever gets it.</summary>
     [JsonIgnore]
     public GroupId Id => new(IsOfProgram ? Name : $"{Name}.{Created}");

@@ -39,7 +39,7 @@ internal sealed record PlacedProgram(
     public string? WhyUnknown(string kind) =>
         Kinds.ContainsKey(kind) ? null
         : kind.Contains(' ', StringComparison.Ordinal)
-            ? $"this program has no {kind}. Deploy one that has it; or if none will, delete its data with raft groups drop."
+            ? $"this program has no {kind}. Check its name (for actors, Actors:Name). raft groups drop would delete its data."
         : Kinds.Keys.Where(NameRule.IsValid).Order(StringComparer.Ordinal).ToArray() is [_, ..] known
             ? $"this program knows no kind of group named {kind}, only {string.Join(", ", known)}."
         : $"this program knows no kind of group named {kind}.";

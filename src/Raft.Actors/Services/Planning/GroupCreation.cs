@@ -1,3 +1,4 @@
+using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Groups;
 
@@ -6,6 +7,8 @@ namespace Raft.Actors.Planning;
 /// <summary>Enters groups into the catalogue, with their first replicas. Thread-safe.</summary>
 internal sealed class GroupCreation(PlannerContext context)
 {
+    private bool _hasWarned;
+
     /// <summary>
     /// Enters the groups that the program names. One that a process has from before placement is entered without members, so
     /// that nobody bootstraps it again; its leader then says where it is.
@@ -15,8 +18,8 @@ internal sealed class GroupCreation(PlannerContext context)
     {
         var entered = context.Follower.Reader.Entries.Where(entry => entry.IsOfProgram || !entry.IsDropped)
             .Select(entry => entry.Name).ToHashSet();
-        CatalogEntry[] missing =
-            [.. context.Process.OfProgram.Where(entry => !entered.Contains(entry.Name)).Take(PlannerContext.MaxGroupsAtOnce)];
+        CatalogEntry[] missing = [.. context.Process.OfProgram
+            .Where(entry => !entered.Contains(entry.Name) && !WouldReplaceSet(entry)).Take(PlannerContext.MaxGroupsAtOnce)];
         if (missing.Length == 0 || !cluster.Members.All(node => cluster.Reports.GetValueOrDefault(node)?.HasLooked == true))
             return false;
         var exist = await Task.WhenAll(missing.Select(entry => ExistsAsync(cluster, entry))).ConfigureAwait(false);
@@ -40,6 +43,17 @@ internal sealed class GroupCreation(PlannerContext context)
             ?? throw new NoAnswerException($"The group {name} was not created: too few processes answer and can run it.");
         var result = await context.SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false);
         return result.Refused is { } why ? throw new GroupRefusedException(why) : result.Entry!;
+    }
+
+    /// <summary>A new set beside one that the program lacks is probably misnamed, and would serve empty state.</summary>
+    private bool WouldReplaceSet(CatalogEntry entry)
+    {
+        string[] sets = [.. context.Follower.Reader.Entries.Where(one => one.IsOfSet && !one.IsDropped).Select(one => one.Kind)];
+        var lacking = sets.Except(context.Process.OfProgram.Select(own => own.Kind)).FirstOrDefault();
+        if (!entry.IsOfSet || sets.Contains(entry.Kind) || lacking is null) return false;
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+            context.Log.Warning("The {0} is not created while the cluster has the {1}. Check Actors:Name.", entry.Kind, lacking);
+        return true;
     }
 
     /// <summary>A process that does not use placement yet sends no report, but its node answers.</summary>

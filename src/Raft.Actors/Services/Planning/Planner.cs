@@ -23,6 +23,7 @@ internal sealed class Planner
     private readonly ReplicaMover _mover;
     private readonly ReportCollector _reports;
     private readonly LostProcesses _lost;
+    private readonly GroupCreation _creation;
     private readonly FullReplication _everywhere;
     private readonly Debounce<(string Group, string Voter)> _absence = new();
     private TimeSpan _balancedAt;
@@ -31,7 +32,7 @@ internal sealed class Planner
     public Planner(PlannerContext context)
     {
         (_context, _registry, _balancedAt) = (context, new NodeRegistry(context), context.Process.Now);
-        (_mover, _lost) = (new ReplicaMover(context, _registry), new LostProcesses(context));
+        (_mover, _lost, _creation) = (new ReplicaMover(context, _registry), new LostProcesses(context), new(context));
         (_reports, _everywhere) = (context.NewCollector(), new FullReplication(context));
     }
 
@@ -84,7 +85,7 @@ internal sealed class Planner
         _absence.Look(groups.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);
         var layout = cluster.ToLayout(IsLost);
         var work = await Task.WhenAll(
-            new GroupCreation(_context).DeclareAsync(cluster),
+            _creation.DeclareAsync(cluster),
             _mover.ContinueAsync(cluster, layout),
             _mover.BeginAsync(cluster, layout),
             _registry.ChangeMembersAsync(cluster, IsLost)).ConfigureAwait(false);

@@ -35,6 +35,9 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Sets more options of the processes that start next.</summary>
     public Action<int, RaftOptions> Options { get; set; } = (_, _) => { };
 
+    /// <summary>The name of their actors.</summary>
+    public string Name { get; set; } = "tills";
+
     /// <summary>The option <c>Groups</c> of their actors; null to leave it unset.</summary>
     public int? Groups { get; set; } = 2;
 
@@ -156,7 +159,7 @@ internal sealed class Fleet : IAsyncDisposable
                     raft.StateMachine = machine;
                 });
             if (Set is not null) akka.WithRaft(Set, number: 0, Configure);
-            akka.WithReplicatedActors("tills", actors =>
+            akka.WithReplicatedActors(Name, actors =>
             {
                 actors.Add<Till>().Raft = Configure;
                 if (Groups is { } groups) actors.Groups = groups;
@@ -166,7 +169,7 @@ internal sealed class Fleet : IAsyncDisposable
         Services(builder.Services);
         var app = builder.Build();
         app.MapRaft("/raft", options =>
-            (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, "tills"));
+            (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, Name));
         app.MapRaftHealthChecks();
         Map(app);
         return app;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Effects;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
@@ -85,6 +86,26 @@ public sealed class PlacedGroupTests
         await DeployAsync(fleet, hasMail: true, 3);
         await Eventually.TrueAsync(async () => (await fleet[3].GetGroup(Mail).GetClusterAsync(TimeSpan.FromSeconds(1)))
             .Any(view => view.Down?.Reason == "the group was dropped, so give it another name"));
+    }
+
+    [Fact]
+    public async Task Actors_with_another_name_begin_only_once_the_former_ones_are_dropped()
+    {
+        await using var fleet = new Fleet { Groups = 1 };
+        Task<PlacementStatus> HasAsync(string group) => Eventually.GetAsync(
+            () => fleet[1].Placement!.GetStatusAsync(),
+            status => status.Groups.Any(one => one.Name == group && one.Leader != null));
+        await fleet.StartAsync(1, 2, 3);
+        await fleet.SettlesAsync(status => status.Groups.Count == 1);
+        await fleet.StopAsync();
+
+        // The planner enters all missing groups in one round, so the mail shows that it has decided.
+        (fleet.Name, fleet.Group) = ("tils", (Mail, () => new Mailer()));
+        await fleet.StartAsync(1, 2, 3);
+        Assert.DoesNotContain((await HasAsync(Mail)).Groups, group => group.Name == "tils-0");
+
+        Assert.True(await fleet[1].DropAsync("tills-0"));
+        await HasAsync("tils-0");
     }
 
     private static async Task DeployAsync(Fleet fleet, bool hasMail, params int[] numbers)
