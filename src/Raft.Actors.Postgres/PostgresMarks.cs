@@ -44,6 +44,10 @@ internal sealed class PostgresMarks : IDisposable
     /// <summary>Returns the folder of the marks.</summary>
     public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, "postgres");
 
+    /// <summary>Returns whether a folder last used PostgreSQL. Any SQLite journal in it lacks what the node did since.</summary>
+    public static bool AreCurrentIn(string dataFolder) => JournalMarks.GroupsIn(FolderIn(dataFolder)).Count > 0
+        && JournalMarks.LastUseOf(FolderIn(dataFolder)) >= JournalMarks.LastUseOf(dataFolder);
+
     /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
     /// <param name="first">The journal of the first node that starts.</param>
     /// <param name="highest">The newest event of each journal that the folder's nodes have used.</param>
@@ -87,11 +91,8 @@ internal sealed class PostgresMarks : IDisposable
     }
 
     /// <summary>If the first journal has another name there, all have.</summary>
-    private string[] GroupsInSqlite(string first)
-    {
-        using var marks = JournalMarks.Read(_dataFolder);
-        return marks.Groups.Contains(first) ? [.. marks.Groups] : [];
-    }
+    private HashSet<string> GroupsInSqlite(string first) =>
+        JournalMarks.GroupsIn(_dataFolder) is var groups && groups.Contains(first) ? groups : [];
 
     private static string WriterOf(string folder)
     {

@@ -65,16 +65,7 @@ internal sealed class PostgresMonitor : INodeJournal
 
     public IDiskProbe Disk { get; }
 
-    /// <summary>The server checks its own pages and its own disk, and fails a write that it can't store.</summary>
     IEnumerable<string> IReportingJournal.Names => _marks?.Groups ?? Enumerable.Empty<string>();
-
-    string? IReportingJournal.Damage => null;
-
-    string? IReportingJournal.WhyReadOnly => null;
-
-    bool IReportingJournal.IsOnReserve => false;
-
-    string? IReportingJournal.Failure => null;
 
     /// <summary>Returns HOCON for the plugin. Writes block until they are durable, so it has a thread of its own.</summary>
     public static string ConfigOf(PostgresDatabase database) => $$"""

@@ -22,9 +22,8 @@ internal sealed class PostgresServiceJournals(PostgresDatabase database, Journal
 
     public IReadOnlyList<JournalOwner> OwnersIn(string folder) => database.Try(host, () =>
     {
-        using var marks = JournalMarks.Read(PostgresMarks.FolderIn(folder));
         using var connection = database.OpenForReading();
-        return NodeRows.Owners(connection, [.. marks.Groups]);
+        return NodeRows.Owners(connection, [.. JournalMarks.GroupsIn(PostgresMarks.FolderIn(folder))]);
     });
 
     public IReadOnlyList<NodeId> SetAside(

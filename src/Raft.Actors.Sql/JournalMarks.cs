@@ -16,18 +16,25 @@ internal sealed class JournalMarks : IDisposable
     private const string Lost = "lost: ";
     private const string Untold = "untold: ";
 
-    private readonly string _stateFile;
-    private readonly string _groupsFile;
+    private readonly string _folder;
     private readonly ReachedMark _reached;
 
     private JournalMarks(string folder)
     {
-        _stateFile = Path.Combine(folder, StateFile);
-        _groupsFile = Path.Combine(folder, GroupsFile);
+        _folder = folder;
         Recoveries = new RecoveryMarks(folder);
         Groups = GroupsIn(folder);
-        ReadState();
+        var lines = Lines(Path.Combine(folder, StateFile));
+        Exist = lines is not null;
+
+        // A damaged file does not prove a clean shutdown.
+        EndedAbruptly = lines is not (null or [Ended, ..]);
+        Loss = After(Lost).FirstOrDefault();
+        UntoldGroups = After(Untold).ToHashSet();
         _reached = new ReachedMark(folder);
+
+        IEnumerable<string> After(string prefix) =>
+            (lines ?? []).Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..]);
     }
 
     /// <summary>The recoveries that a loss would concern.</summary>
@@ -37,13 +44,13 @@ internal sealed class JournalMarks : IDisposable
     public bool Exist { get; private set; }
 
     /// <summary>Whether the node was not shut down cleanly: it was killed, or the power failed.</summary>
-    public bool EndedAbruptly { get; private set; }
+    public bool EndedAbruptly { get; }
 
     /// <summary>What the journal lost, until every group has written an event after the loss; null for nothing.</summary>
     public string? Loss { get; private set; }
 
     /// <summary>The persistence ids that have not done that. If there is a loss and none is named, it concerns all.</summary>
-    public IReadOnlySet<string> UntoldGroups { get; private set; } = new HashSet<string>();
+    public IReadOnlySet<string> UntoldGroups { get; private set; }
 
     /// <summary>The persistence ids of the nodes that use the journal. The journal may have lost every trace of one.</summary>
     public IReadOnlySet<string> Groups { get; private set; }
@@ -60,6 +67,9 @@ internal sealed class JournalMarks : IDisposable
     public static HashSet<string> GroupsIn(string folder) =>
         [.. (Lines(Path.Combine(folder, GroupsFile)) ?? []).Where(line => line.Length > 0 && !line.Any(char.IsControl))];
 
+    /// <summary>Returns when a node last began or ended to use the journal of a folder; a time long past if none did.</summary>
+    public static DateTime LastUseOf(string folder) => File.GetLastWriteTimeUtc(Path.Combine(folder, StateFile));
+
     /// <summary>Records that the node runs. The record is durable when the method returns.</summary>
     /// <param name="loss">What the journal lost; null for nothing.</param>
     /// <param name="untold">See <see cref="UntoldGroups"/>.</param>
@@ -72,7 +82,7 @@ internal sealed class JournalMarks : IDisposable
     {
         HashSet<string> all = [.. groups];
         if (all.SetEquals(Groups)) return;
-        FileSync.Replace(_groupsFile, string.Concat(all.Select(group => group + "\n")));
+        FileSync.Replace(Path.Combine(_folder, GroupsFile), string.Concat(all.Select(group => group + "\n")));
         Groups = all;
     }
 
@@ -94,21 +104,8 @@ internal sealed class JournalMarks : IDisposable
     private void Write(string state, string? loss, HashSet<string> untold)
     {
         string[] lines = loss is null ? [state] : [state, Lost + loss, .. untold.Select(group => Untold + group)];
-        FileSync.Replace(_stateFile, string.Concat(lines.Select(line => line + "\n")));
+        FileSync.Replace(Path.Combine(_folder, StateFile), string.Concat(lines.Select(line => line + "\n")));
         (Exist, Loss, UntoldGroups) = (true, loss, untold);
-    }
-
-    /// <summary>A damaged file does not prove a clean shutdown.</summary>
-    private void ReadState()
-    {
-        var lines = Lines(_stateFile);
-        Exist = lines is not null;
-        EndedAbruptly = lines is not (null or [Ended, ..]);
-        Loss = After(Lost).FirstOrDefault();
-        UntoldGroups = After(Untold).ToHashSet();
-
-        IEnumerable<string> After(string prefix) =>
-            (lines ?? []).Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..]);
     }
 
     private static string[]? Lines(string file) => File.Exists(file) ? File.ReadAllLines(file) : null;

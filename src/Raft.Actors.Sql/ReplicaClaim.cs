@@ -63,10 +63,7 @@ internal sealed class ReplicaClaim
 
     private void Start(ActorSystem system)
     {
-        var config = system.Settings.Config;
-        var ids = RaftConfig.GroupsIn(config).Select(group => RaftConfig.ForGroup(config, new GroupId(group))).Append(config)
-            .Select(section => section.GetString("raft.node-id"));
-        if (ids.FirstOrDefault(id => id != Node.Value) is { } other)
+        if (RaftConfig.NodeIdsIn(system.Settings.Config).FirstOrDefault(id => id != Node.Value) is { } other)
             throw new RaftConfigurationException(
                 $"This replica has the folder of {Node}, but its node id is set to {other}. Remove that setting.");
         system.Scheduler.Advanced.ScheduleRepeatedly(TimeSpan.Zero, TouchInterval, () => _ = Task.Run(Touch));

@@ -130,8 +130,6 @@ public static class SqliteHostingExtensions
     }
 
     /// <summary>Returns the name of the node, for advice.</summary>
-    private static NodeId NodeOf(Config config) => new(
-        RaftConfig.GroupsIn(config).Select(group => RaftConfig.ForGroup(config, new GroupId(group))).Append(config)
-            .Select(section => section.GetString("raft.node-id"))
-            .FirstOrDefault(name => !string.IsNullOrEmpty(name)) ?? "NODE");
+    private static NodeId NodeOf(Config config) =>
+        new(RaftConfig.NodeIdsIn(config).FirstOrDefault(name => !string.IsNullOrEmpty(name)) ?? "NODE");
 }

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sqlite;
 using Raft.Hosting.Settings;
 
 namespace Raft.Hosting;
@@ -10,13 +12,7 @@ namespace Raft.Hosting;
 /// <summary>Refuses settings with which a node would overlook its data and begin empty.</summary>
 internal static class ForgottenData
 {
-    private const string JournalFile = "journal.db";
     private const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";
-
-    public static bool HasSqliteJournal(string folder) => File.Exists(Path.Combine(folder, JournalFile));
-
-    /// <summary>Returns whether groups have used a folder with a journal in PostgreSQL.</summary>
-    public static bool HasPostgresJournal(string folder) => File.Exists(Path.Combine(folder, "postgres", "journal-groups"));
 
     /// <param name="settings">The service's settings.</param>
     /// <param name="node">The node's id.</param>
@@ -24,10 +20,11 @@ internal static class ForgottenData
     /// <exception cref="RaftConfigurationException">The settings lead to no journal, and one may be the node's own.</exception>
     public static void CheckFolder(ServiceSettings settings, string node, bool isSole)
     {
-        static bool HasJournal(string folder) => HasSqliteJournal(folder) || HasPostgresJournal(folder);
+        static bool HasJournal(string folder) => SqliteServiceJournals.AreIn(folder) || PostgresMarks.AreCurrentIn(folder);
         var (data, own) = (settings.Data, Path.Combine(settings.Data, node));
-        if (settings.Postgres is null && HasPostgresJournal(own) && !HasSqliteJournal(own))
-            throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; {ToBeginEmpty}");
+        if (settings.Postgres is null && PostgresMarks.AreCurrentIn(own))
+            throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; "
+                + (SqliteServiceJournals.AreIn(own) ? "or for its older SQLite file, move postgres/ away." : ToBeginEmpty));
         if (!Directory.Exists(data) || Directory.Exists(own)) return;
         if (HasJournal(data))
             throw new RaftConfigurationException(
@@ -46,7 +43,7 @@ internal static class ForgottenData
         const string First = ServiceSettings.FirstNode;
         if (settings.Members.Count > 1 && settings.Members.All(member => member.Id.Value != First)
             && Directory.Exists(settings.Data)
-            && Directory.EnumerateDirectories(settings.Data).Where(HasSqliteJournal).Select(Path.GetFileName)
+            && Directory.EnumerateDirectories(settings.Data).Where(SqliteServiceJournals.AreIn).Select(Path.GetFileName)
                 .ToArray() is [First])
             throw new RaftConfigurationException(
                 $"{settings.Data} has the journal of {First}, which Raft:Members does not name. To keep its data, call one "
@@ -65,20 +62,24 @@ internal static class ForgottenData
         if (JournalSetup.FolderOf(system) is not { } folder
             || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: var hosted })
             return null;
-        string[] names = [.. JournalSetup.JournalOf(system)!.Names];
+        var names = new JournalNames(folder, JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
         var clusters = hosted.Groups
             .Select(group => RaftConfig.ForGroup(system.Settings.Config, group.Id).GetString("raft.journal-cluster") ?? "");
-        var stored = JournalSetup.GroupsIn(names, Path.GetFileName(folder));
-        if (stored.Length > 0 && !clusters.Intersect(names.Select(ClusterOf)).Any())
-            return $"{folder} has the journal {names[0]}. Keep its Raft:JournalCluster; or if that was wrong, use a new folder.";
+        return names.WhyOverlooked(clusters, "Raft:JournalCluster", log.Doubtful)
+            ?? WhyGroupsAreLacking(folder, names.Groups, hosted, actors, log);
+    }
 
+    private static string? WhyGroupsAreLacking(string folder, string[] stored, RaftSetup hosted, string? actors, ILogger log)
+    {
         // The program doesn't name the system group, nor groups created at run time, whose ids end with a log index.
-        bool IsCreated(string name) => Stem(name, '.') is { } stem && hosted.Groups.All(one => Stem(one.Id.Value, '.') != stem);
-        string[] lacking = [.. stored.Where(name => !hosted.Groups.Any(group => Matches(group, name))
+        var stems = hosted.Groups.Select(group => Stem(group.Id.Value, '.') ?? group.Id.Value);
+        bool IsCreated(string name) => Stem(name, '.') is { } stem && !stems.Contains(stem);
+        bool IsNamed(string name) => hosted.Groups.Any(one => one.Set is { } of ? SetOf(name) == of.Name : one.Id.Value == name);
+        string[] lacking = [.. stored.Where(name => !IsNamed(name)
             && !(stored.Contains(RaftGroups.SystemGroup) && (name == RaftGroups.SystemGroup || IsCreated(name))))];
         if (lacking.Length == 0) return null;
         var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
-        if (actors is not null && set is not null && !stored.Any(name => SetOf(name) == actors))
+        if (actors is not null && set is not null && !stored.Any(name => SetOf(Stem(name, '.') ?? name) == actors))
             return $"{folder} has the groups of '{set}', and none of '{actors}'. If they are actors, set Raft:Actors:Name to "
                 + $"{set}; if not, keep them in the program for one more start; {ToBeginEmpty}";
         if (lacking.Length == stored.Length)
@@ -86,11 +87,6 @@ internal static class ForgottenData
         log.Doubtful($"The data of {string.Join(", ", lacking)} is unused: the program has no such group, and can't rename one.");
         return null;
     }
-
-    private static bool Matches(NamedGroup group, string name) =>
-        group.Set is { } set ? SetOf(name) == set.Name : group.Id.Value == name;
-
-    private static string ClusterOf(string journal) => journal.Split('/') is [var cluster, _, _] ? cluster : "";
 
     private static string? SetOf(string group) => Stem(group, '-');
 

@@ -75,10 +75,10 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         var folder = node is null ? null : Path.Combine(settings.Data, node);
         if (hasOwn && settings.Postgres is not null)
             throw new RaftConfigurationException("AddAkka sets a journal, which Raft uses too. Remove it, or Raft:Postgres.");
-        if ((hasOwn || settings.Postgres is not null) && folder is not null && ForgottenData.HasSqliteJournal(folder))
+        if ((hasOwn || settings.Postgres is not null) && folder is not null && SqliteServiceJournals.AreIn(folder))
             throw new RaftConfigurationException(
                 $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. "
-                + (ForgottenData.HasPostgresJournal(folder) ? "If PostgreSQL has the data, move the files journal* away. " : "")
+                + (PostgresServiceJournals.AreIn(folder) ? "If PostgreSQL has the data, move the files journal* away. " : "")
                 + "To keep the folder's data, remove that setting, or move the data with a backup and a restore.");
         if (hasOwn) return;
         if (node is not null) ForgottenData.CheckFolder(settings, node, settings.IsSoleIn(given));

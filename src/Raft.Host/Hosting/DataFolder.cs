@@ -66,18 +66,21 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
     {
         var folder = Path.GetFullPath(path);
         if (ProgramJournals.Lock(folder) is not { } taken) return null;
+        INodeJournal? journal = null;
         try
         {
             if (Directory.Exists(Path.Combine(folder, ServiceFolder.UnfinishedRestore)))
                 throw new StartupException($"A restore into {folder} was cut off. Empty the folder, and run raft restore again.");
             var known = ReadName(folder);
             var node = Choose(folder, known, wanted);
-            var journal = (journals ?? ProgramJournals.Sqlite).Open(folder, node, wasThere: known is not null);
-            if (known is null) WriteName(folder, node, journal);
+            journal = (journals ?? ProgramJournals.Sqlite).Open(folder, node, wasThere: known is not null);
+            // The id is written last, so a folder with an id has had a journal.
+            if (known is null) FileSync.Replace(Path.Combine(folder, NameFile), node.Value + "\n");
             return new DataFolder(folder, taken, node, journal);
         }
         catch (Exception e)
         {
+            journal?.Dispose();
             taken.Dispose();
             if (e is UnusableJournalException unusable) throw ProgramJournals.Refusal(unusable);
             if (DiskFull.IsCause(e)) throw ProgramJournals.Refusal(DiskFull.Refuse(folder, e));
@@ -121,20 +124,6 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
         catch (FormatException e)
         {
             throw new StartupException($"The host name is not a valid node id: {e.Message} Set RAFT_NODE_ID.", e);
-        }
-    }
-
-    /// <summary>Writes the node id last: a folder with a node id has had a journal.</summary>
-    private static void WriteName(string folder, NodeId node, INodeJournal journal)
-    {
-        try
-        {
-            FileSync.Replace(Path.Combine(folder, NameFile), node.Value + "\n");
-        }
-        catch
-        {
-            journal.Dispose();
-            throw;
         }
     }
 }

@@ -46,8 +46,7 @@ internal static class NodeConfig
     /// <exception cref="RaftConfigurationException">A variable or a file turns it on.</exception>
     public static void RequireNoPlacement(NodeOptions options)
     {
-        var config = Layers(options, own: "");
-        if (RaftConfig.IsPlaced(config, new SettingsReader(config).Parsed("raft.group", GroupId.Parse)))
+        if (RaftConfig.IsPlaced(Layers(options, own: ""), GroupOf(options).Group))
             throw new RaftConfigurationException(
                 "raft.placement is on, but this program runs one group on all its nodes. Turn it off: only a service that "
                 + "embeds the library can place groups.");
@@ -67,10 +66,11 @@ internal static class NodeConfig
     /// <inheritdoc cref="Journals"/>
     public static GroupJournal GroupOf(NodeOptions options)
     {
-        var settings = new SettingsReader(Layers(options, own: ""));
-        return new(
-            settings.Parsed("raft.group", GroupId.Parse),
-            options.Postgres is null ? null : settings.Parsed("raft.journal-cluster", ClusterId.Parse));
+        var config = Layers(options, own: "");
+        var group = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
+        var settings = new SettingsReader(RaftConfig.ForGroup(config, group));
+        const string Key = "raft.journal-cluster";
+        return new(group, options.Postgres is null && settings.Text(Key) is "" ? null : settings.Parsed(Key, ClusterId.Parse));
     }
 
     /// <summary>

@@ -69,7 +69,7 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         NodeConfig.RequireNoPlacement(options);
         var journals = NodeConfig.Journals(options);
-        var own = new OwnJournals(journals, NodeConfig.GroupOf(options).Group);
+        var own = new OwnJournals(journals, NodeConfig.GroupOf(options));
         ProgramJournals.Try(() => options.Postgres?.Require(ProgramJournals.Host));
         var data = options.IsDataShared
             ? SharedDataFolder.Claim(options.DataFolder, options.NodeId, own)

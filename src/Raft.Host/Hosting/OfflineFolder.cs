@@ -10,7 +10,6 @@ using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Sql;
-using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Programs.Addresses;
@@ -143,7 +142,7 @@ internal sealed class OfflineFolder(string folder, Variables variables, bool isO
         var options = Options();
         var journals = NodeConfig.Journals(options);
         if (newNode is null) RequireJournalIn(journals);
-        var data = _data = DataFolder.Open(folder, newNode, new OwnJournals(journals, OwnGroup.Group));
+        var data = _data = DataFolder.Open(folder, newNode, new OwnJournals(journals, OwnGroup));
         var config = NodeConfig.Build(options, data);
         keys ??= KeysOf(data.Node);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
@@ -167,10 +166,6 @@ internal sealed class OfflineFolder(string folder, Variables variables, bool isO
                 + "for each node, such as n1.");
         if (journals is PostgresJournals postgres)
             ProgramJournals.Try(() => postgres.RequireEventsOf(new NodeId(DataFolder.OwnersOf(folder)[0])));
-        else if (PostgresServiceJournals.AreIn(folder) && !SqliteServiceJournals.AreIn(folder))
-            throw new StartupException(
-                $"{Path.GetFullPath(folder)} belongs to a node with its journal in PostgreSQL. Set RAFT_JOURNAL=postgres and "
-                + "RAFT_JOURNAL_CONNECTION.");
     }
 
     private NodeOptions Options()

@@ -1,3 +1,4 @@
+using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
@@ -7,22 +8,31 @@ using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
-/// <summary>Opens only folders that are new or have the program's group. Others are refused before anything changes.</summary>
-internal sealed class OwnJournals(INodeJournals journals, GroupId group) : INodeJournals
+/// <summary>Opens only folders that are new or have the program's journal. Others are refused before anything changes.</summary>
+internal sealed class OwnJournals(INodeJournals journals, GroupJournal own) : INodeJournals
 {
     /// <exception cref="RaftConfigurationException">The folder is not the group's. Replicas must not just skip it.</exception>
-    public INodeJournal Open(string folder, NodeId node, bool wasThere)
+    public INodeJournal Open(string folder, NodeId node, bool wasThere) => WhyRefused(folder, node, wasThere) is { } why
+        ? throw new RaftConfigurationException(why)
+        : journals.Open(folder, node, wasThere);
+
+    private string? WhyRefused(string folder, NodeId node, bool wasThere)
     {
-        string[] names = [.. JournalMarks.GroupsIn(folder), .. JournalMarks.GroupsIn(PostgresMarks.FolderIn(folder))];
-        if (!wasThere && names.Length > 0)
-            throw new RaftConfigurationException($"{folder} is the data folder of a service, since it has a journal and no "
-                + "file node-id. Set RAFT_DATA to another one: raft node would overwrite the service's state.");
-        var groups = JournalSetup.GroupsIn(names, node.Value);
-        if (groups.FirstOrDefault(name => name != group.Value) is not { } other) return journals.Open(folder, node, wasThere);
-        if (!groups.Contains(group.Value))
-            throw new RaftConfigurationException($"The data folder {folder} has the group {other}, not {group}. If your data is "
-                + $"in {other}, set RAFT_GROUP to that. If not, move the folder away, and repeat any restore with RAFT_GROUP.");
-        ProgramLog.Warn($"The folder also has the group {other}. If keys are missing and it is not a service's, set RAFT_GROUP.");
-        return journals.Open(folder, node, wasThere);
+        var (inFile, inDatabase) = (JournalMarks.GroupsIn(folder), JournalMarks.GroupsIn(PostgresMarks.FolderIn(folder)));
+        if (!wasThere && inFile.Count + inDatabase.Count > 0)
+            return $"{folder} is the data folder of a service, since it has a journal and no file node-id. Set RAFT_DATA to "
+                + "another one: raft node would overwrite the service's state.";
+        if (journals is not PostgresJournals && PostgresMarks.AreCurrentIn(folder))
+            return $"{folder} belongs to a node with its journal in PostgreSQL. Set RAFT_JOURNAL=postgres and "
+                + "RAFT_JOURNAL_CONNECTION. Only if the node never became ready there, move its folder postgres away instead.";
+        var groups = new JournalNames(folder, inFile.Union(inDatabase), node.Value).Groups;
+        var other = groups.FirstOrDefault(name => name != own.Group.Value);
+        if (other is not null && !groups.Contains(own.Group.Value))
+            return $"The data folder {folder} has the group {other}, not {own.Group}. If your data is in {other}, set RAFT_GROUP "
+                + "to that. If not, move the folder away, and repeat any restore with RAFT_GROUP.";
+        if (other is not null)
+            ProgramLog.Warn($"The folder also has the group {other}. If it isn't a service's and keys are gone, set RAFT_GROUP.");
+        var (names, setting) = journals is PostgresJournals ? (inDatabase, "RAFT_CLUSTER") : (inFile, "RAFT_JOURNAL_CLUSTER");
+        return new JournalNames(folder, names, node.Value).WhyOverlooked([$"{own.JournalCluster}"], setting, ProgramLog.Warn);
     }
 }

@@ -3,19 +3,20 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Inspection;
 
 /// <summary>What a journal knows beyond Akka.Persistence, and tells every group of its ActorSystem. Thread-safe.</summary>
+/// <remarks>The defaults suit a database server, which checks its own pages and disk, and fails what it can't store.</remarks>
 internal interface IReportingJournal
 {
     /// <summary>Why the disk takes no commands, as a clause; null while it works.</summary>
-    string? WhyReadOnly { get; }
+    string? WhyReadOnly => null;
 
     /// <summary>Whether the disk is full, and the journal writes to its reserve.</summary>
-    bool IsOnReserve { get; }
+    bool IsOnReserve => false;
 
     /// <summary>Damage that was found while the process runs, as a clause; null for none.</summary>
-    string? Damage { get; }
+    string? Damage => null;
 
     /// <summary>Why only a new process can use the journal again, as a sentence; null if this one can.</summary>
-    string? Failure { get; }
+    string? Failure => null;
 
     /// <summary>The persistence ids of the nodes that have used the journal's folder. Ask before a node starts.</summary>
     IEnumerable<string> Names { get; }

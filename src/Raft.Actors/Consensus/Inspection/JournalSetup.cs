@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Raft.Actors.Configuration;
@@ -24,14 +23,6 @@ internal sealed class JournalSetup(Func<ActorSystem, IReportingJournal> open, st
         system.Settings.Setup.Get<JournalSetup>() is { HasValue: true } setup
             ? system.GetOrAdd(setup.Value.OpenLater).Journal.Value
             : null;
-
-    /// <summary>Returns the groups of a node among the names in a journal, in order.</summary>
-    public static string[] GroupsIn(IEnumerable<string> persistenceIds, string node)
-    {
-        var ofNode = new Regex($"^(?:[^/]+/|raft-)(.+)[-/]{Regex.Escape(node)}$");
-        var matches = persistenceIds.Select(id => ofNode.Match(id)).Where(match => match.Success);
-        return [.. matches.Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal)];
-    }
 
     private Opened OpenLater(ActorSystem system) => new(new Lazy<IReportingJournal>(() => open(system)));
 

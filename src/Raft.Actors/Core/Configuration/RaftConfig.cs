@@ -41,6 +41,10 @@ public static class RaftConfig
             : named;
     }
 
+    /// <summary>Returns the <c>raft.node-id</c> of each group's section, and then the common one.</summary>
+    internal static IEnumerable<string> NodeIdsIn(Config config) => GroupsIn(config)
+        .Select(group => ForGroup(config, new GroupId(group))).Append(config).Select(own => own.GetString("raft.node-id"));
+
     /// <summary>Returns whether a group has <c>raft.placement</c> on.</summary>
     /// <exception cref="RaftConfigurationException">The value is wrong.</exception>
     internal static bool IsPlaced(Config config, GroupId group)

@@ -1,4 +1,5 @@
 using Npgsql;
+using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Postgres;
@@ -52,12 +53,42 @@ public sealed class PostgresLossTests : IDisposable
     {
         var (database, other) = (await DatabaseAsync(), new GroupId("other"));
         Run("n1", database, appends: 3);
-        var journals = new OwnJournals(new PostgresJournals(database, node => $"raft/{other}/{node}", new JournalHost()), other);
+        var journals = JournalsOf(database, new(other, new ClusterId("raft")));
 
         var refused = Assert.Throws<RaftConfigurationException>(() => journals.Open(_root.File("n1"), new("n1"), wasThere: true));
 
         Assert.Contains("has the group default, not other.", refused.Message, StringComparison.Ordinal);
         Assert.Null(LossIn("n1", database));
+    }
+
+    [PostgresFact]
+    public async Task A_folder_of_another_cluster_is_refused_and_has_lost_nothing_afterwards()
+    {
+        var database = await DatabaseAsync();
+        Run("n1", database, appends: 3);
+        var journals = JournalsOf(database, new(new GroupId("default"), new ClusterId("other")));
+
+        var refused = Assert.Throws<RaftConfigurationException>(() => journals.Open(_root.File("n1"), new("n1"), wasThere: true));
+
+        Assert.Contains("To keep its data, set RAFT_CLUSTER to raft;", refused.Message, StringComparison.Ordinal);
+        Assert.Null(LossIn("n1", database));
+    }
+
+    [PostgresFact]
+    public async Task A_node_that_has_moved_from_SQLite_is_refused_that_journal_unless_it_was_used_since()
+    {
+        var (folder, node) = (Directory.CreateDirectory(_root.File("n1")).FullName, new NodeId("n1"));
+        var sqlite = new OwnJournals(ProgramJournals.Sqlite, new(new GroupId("default"), JournalCluster: null));
+        sqlite.Open(folder, node, wasThere: false).Dispose();
+        Run("n1", await DatabaseAsync(), appends: 3);
+
+        var refused = Assert.Throws<RaftConfigurationException>(() => sqlite.Open(folder, node, wasThere: true));
+
+        Assert.Contains("Set RAFT_JOURNAL=postgres", refused.Message, StringComparison.Ordinal);
+        var moved = File.GetLastWriteTimeUtc(_root.File("n1/postgres/journal-state"));
+        File.SetLastWriteTimeUtc(_root.File("n1/journal-state"), moved.AddSeconds(1));
+        using var returned = sqlite.Open(folder, node, wasThere: true);
+        Assert.Null(returned.Loss);
     }
 
     [PostgresFact]
@@ -251,6 +282,9 @@ public sealed class PostgresLossTests : IDisposable
 
         Assert.ThrowsAny<NpgsqlException>(kept.Check);
     }
+
+    private static OwnJournals JournalsOf(PostgresDatabase database, GroupJournal own) =>
+        new(new PostgresJournals(database, node => $"{own.JournalCluster}/{own.Group}/{node}", new JournalHost()), own);
 
     private static async Task<PostgresDatabase> DatabaseAsync() =>
         new(await PostgresServer.NewDatabaseAsync()) { TakeoverPause = TimeSpan.Zero };

@@ -145,6 +145,17 @@ public class BadStartTests
     }
 
     [Fact]
+    public async Task A_node_that_has_lost_the_cluster_of_its_journal_does_not_begin_empty()
+    {
+        using var data = new TempFolder();
+        await (await Runner.StartNodeAsync(Node(data, ("RAFT_JOURNAL_CLUSTER", "prod")))).DisposeAsync();
+
+        await ExpectAsync(BadUsage, "To keep its data, set RAFT_JOURNAL_CLUSTER to prod;", ["node"], Node(data));
+
+        await using var again = await Runner.StartNodeAsync(Node(data, ("RAFT_JOURNAL_CLUSTER", "prod")));
+    }
+
+    [Fact]
     public async Task The_data_folder_of_a_service_is_refused_and_remains_that_of_a_service()
     {
         using var data = new TempFolder();

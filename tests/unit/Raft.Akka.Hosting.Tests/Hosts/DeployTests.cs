@@ -67,7 +67,8 @@ public sealed class DeployTests : IDisposable
     [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("Actors:Name=tills", "none of 'tills'. If they are actors, set Raft:Actors:Name to actors;")]
     [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'.", "Placement=true")]
-    [InlineData("JournalCluster=shpo", "has the journal shop/actors-0/n1. Keep its", "JournalCluster=shop")]
+    [InlineData("JournalCluster=shpo", "To keep its data, set Raft:JournalCluster to shop;", "JournalCluster=shop")]
+    [InlineData("JournalCluster=shop", "To keep its data, remove Raft:JournalCluster;")]
     [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]
     [InlineData("Data=data/n1", "has a journal, but Raft:Data must have a folder for each node.")]
     public async Task A_setting_with_which_the_node_would_overlook_its_data_is_refused(

@@ -37,6 +37,7 @@ public sealed class GroupNamesTests : IDisposable
     [Theory]
     [InlineData("tickets", "seats", false)]
     [InlineData("orders.1", "orders.2", true)]
+    [InlineData("orders.1", "orders", true)]
     public async Task A_group_that_the_program_has_lost_beside_others_is_warned_of_at_each_start(
         string former, string renamed, bool createsGroups)
     {
@@ -66,6 +67,25 @@ public sealed class GroupNamesTests : IDisposable
 
         Assert.Contains("has the groups of 'actors', and none of 'shop'.", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("is unused", Logged, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_has_only_split_groups_of_its_actors_may_return_to_their_name()
+    {
+        static void Configure(RaftBuilder raft) =>
+            raft.AddActors(actors => actors.Add<Counter>()).AddGroups(groups => groups.AddKind<KeyValueStore>("store"));
+        static void WithSplit(RaftBuilder raft) => Configure(raft.AddStateMachine<KeyValueStore>("actors-1.14"));
+        await using (var first = await Service.StartAsync(_root, WithSplit, "Actors:Name=wrong"))
+        {
+            await first.Actors.ListAsync<Counter>().ToListAsync();
+            await first.Get<RaftGroups>().CreateAsync("tenant", "store");
+            var split = new KeyValueClient(first.Get<RaftGroups>().GetClient("actors-1.14"));
+            await split.PutAsync("a", new byte[1], WriteCondition.None);
+        }
+
+        await using var service = await Service.StartAsync(Build(Configure));
+
+        Assert.Contains("wrong-0 is unused", Logged, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -185,6 +185,19 @@ public sealed class ServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_has_moved_to_PostgreSQL_does_not_return_to_its_older_SQLite_journal()
+    {
+        await (await Service.StartAsync(_root, Counters)).DisposeAsync();
+        var marks = Directory.CreateDirectory(_root.File("data/n1/postgres")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(marks, "journal-groups"), "raft-actors-0-n1\n");
+        await File.WriteAllTextAsync(Path.Combine(marks, "journal-state"), "ended in order\n");
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(_root, Counters));
+
+        Assert.Contains("Set Raft:Postgres; or for its older SQLite file", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_result_of_a_committed_command_stops_no_node_by_losing_its_type() => Assert.Equal(
         "7"u8, ((IStateMachine)new Echo()).Apply(new CommandContext(new(1), new(1), TimeSpan.Zero), "7"u8.ToArray()).Span);
 
