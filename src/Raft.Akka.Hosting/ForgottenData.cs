@@ -74,12 +74,12 @@ internal static class ForgottenData
         // The program doesn't name the system group, nor groups created at run time, whose ids end with a log index.
         var stems = hosted.Groups.Select(group => Stem(group.Id.Value, '.') ?? group.Id.Value);
         bool IsCreated(string name) => Stem(name, '.') is { } stem && !stems.Contains(stem);
-        bool IsNamed(string name) => hosted.Groups.Any(one => one.Set is { } of ? SetOf(name) == of.Name : one.Id.Value == name);
+        bool IsNamed(string name) => hosted.Groups.Any(g => g.Set is { } of ? IsOfSet(name, of.Name) : g.Id.Value == name);
         string[] lacking = [.. stored.Where(name => !IsNamed(name)
             && !(stored.Contains(RaftGroups.SystemGroup) && (name == RaftGroups.SystemGroup || IsCreated(name))))];
         if (lacking.Length == 0) return null;
-        var set = lacking.Select(SetOf).FirstOrDefault(name => name is not null);
-        if (actors is not null && set is not null && !stored.Any(name => SetOf(Stem(name, '.') ?? name) == actors))
+        var set = lacking.Select(name => Stem(name, '-')).FirstOrDefault(name => name is not null);
+        if (actors is not null && set is not null && !stored.Any(name => IsOfSet(name, actors)))
             return $"{folder} has the groups of '{set}', and none of '{actors}'. If they are actors, set Raft:Actors:Name to "
                 + $"{set}; if not, keep them in the program for one more start; {ToBeginEmpty}";
         if (lacking.Length == stored.Length)
@@ -88,7 +88,7 @@ internal static class ForgottenData
         return null;
     }
 
-    private static string? SetOf(string group) => Stem(group, '-');
+    private static bool IsOfSet(string group, string set) => Stem(Stem(group, '.') ?? group, '-') == set;
 
     private static string? Stem(string group, char separator) =>
         group.LastIndexOf(separator) is > 0 and var end && ulong.TryParse(group.AsSpan(end + 1), out _) ? group[..end] : null;

@@ -85,7 +85,7 @@ public sealed class GroupNamesTests : IDisposable
 
         await using var service = await Service.StartAsync(Build(Configure));
 
-        Assert.Contains("wrong-0 is unused", Logged, StringComparison.Ordinal);
+        Assert.Contains("The data of wrong-0 is unused", Logged, StringComparison.Ordinal);
     }
 
     [Fact]
