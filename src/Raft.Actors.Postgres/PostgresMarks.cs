@@ -45,8 +45,10 @@ internal sealed class PostgresMarks : IDisposable
     public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, "postgres");
 
     /// <summary>Returns whether a folder last used PostgreSQL. Any SQLite journal in it lacks what the node did since.</summary>
-    public static bool AreCurrentIn(string dataFolder) => JournalMarks.GroupsIn(FolderIn(dataFolder)).Count > 0
-        && JournalMarks.LastUseOf(FolderIn(dataFolder)) >= JournalMarks.LastUseOf(dataFolder);
+    /// <remarks>Release 0.4 left no mark of a move, so its folders are judged by file times, which a copy may change.</remarks>
+    public static bool AreCurrentIn(string dataFolder) => File.Exists(MarkOfMoveIn(dataFolder))
+        || (JournalMarks.GroupsIn(FolderIn(dataFolder)).Count > 0
+            && JournalMarks.LastUseOf(FolderIn(dataFolder)) >= JournalMarks.LastUseOf(dataFolder));
 
     /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
     /// <param name="first">The journal of the first node that starts.</param>
@@ -56,7 +58,9 @@ internal sealed class PostgresMarks : IDisposable
     {
         string[] known = [.. highest.Keys];
         var events = highest.Values.Sum();
-        var hadFile = events == 0 && File.Exists(Path.Combine(_dataFolder, "journal.db"));
+        var hasFile = File.Exists(Path.Combine(_dataFolder, "journal.db"));
+        if (hasFile && !File.Exists(MarkOfMoveIn(_dataFolder))) FileSync.Replace(MarkOfMoveIn(_dataFolder), "");
+        var hadFile = events == 0 && hasFile;
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
             : ReachedMark.Short(events, _marks.Reached) ?? _byGroup.Short(highest);
@@ -93,6 +97,8 @@ internal sealed class PostgresMarks : IDisposable
     /// <summary>If the first journal has another name there, all have.</summary>
     private HashSet<string> GroupsInSqlite(string first) =>
         JournalMarks.GroupsIn(_dataFolder) is var groups && groups.Contains(first) ? groups : [];
+
+    private static string MarkOfMoveIn(string dataFolder) => Path.Combine(FolderIn(dataFolder), "moved-from-sqlite");
 
     private static string WriterOf(string folder)
     {

@@ -6,12 +6,6 @@ namespace Raft.Actors.Sql;
 /// <summary>The journal of a process, with the events of all its groups, while the process has its data folder.</summary>
 internal interface INodeJournal : IReportingJournal, IDisposable
 {
-    /// <summary>
-    /// Why the journal may lack entries or votes that a node has acknowledged, as a clause; null if nothing is known to be
-    /// missing, or every group has recorded that. The nodes start anyway with what is left.
-    /// </summary>
-    string? Loss { get; }
-
     /// <summary>HOCON that tells the plugin where the journal is.</summary>
     string Config { get; }
 }

@@ -32,7 +32,8 @@ internal sealed class OwnJournals(INodeJournals journals, GroupJournal own) : IN
                 + "to that. If not, move the folder away, and repeat any restore with RAFT_GROUP.";
         if (other is not null)
             ProgramLog.Warn($"The folder also has the group {other}. If it isn't a service's and keys are gone, set RAFT_GROUP.");
-        var (names, setting) = journals is PostgresJournals ? (inDatabase, "RAFT_CLUSTER") : (inFile, "RAFT_JOURNAL_CLUSTER");
+        var (names, setting) = journals is not PostgresJournals ? (inFile, "RAFT_JOURNAL_CLUSTER")
+            : (inDatabase, "RAFT_CLUSTER (or RAFT_JOURNAL_CLUSTER, if the node had that)");
         return new JournalNames(folder, names, node.Value).WhyOverlooked([$"{own.JournalCluster}"], setting, ProgramLog.Warn);
     }
 }

@@ -66,7 +66,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             return Noticed(Outcome.Refused, e.Message);
         }
 
-        if (data.Journal.Loss is { } loss)
+        if (data.Journal.Loss() is { } loss)
         {
             data.Dispose();
             return (Outcome.Lost, loss);

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
+using Raft.Host.Tests.Storage;
 using Raft.Programs.Configuration;
 using Xunit;
 
@@ -119,7 +120,7 @@ public sealed class SharedDataFolderTests : IDisposable
         using var claimed = Claim();
 
         Assert.Equal("n1", claimed.Node.Value);
-        Assert.NotNull(claimed.Journal.Loss);
+        Assert.NotNull(claimed.Journal.Loss());
     }
 
     [Fact]

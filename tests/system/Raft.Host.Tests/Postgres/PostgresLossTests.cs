@@ -8,6 +8,7 @@ using Raft.Actors.Runtime;
 using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
 using Raft.Host.Hosting;
+using Raft.Host.Tests.Storage;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
@@ -70,25 +71,34 @@ public sealed class PostgresLossTests : IDisposable
 
         var refused = Assert.Throws<RaftConfigurationException>(() => journals.Open(_root.File("n1"), new("n1"), wasThere: true));
 
-        Assert.Contains("To keep its data, set RAFT_CLUSTER to raft;", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("To keep its data, set RAFT_CLUSTER (or", refused.Message, StringComparison.Ordinal);
         Assert.Null(LossIn("n1", database));
     }
 
     [PostgresFact]
-    public async Task A_node_that_has_moved_from_SQLite_is_refused_that_journal_unless_it_was_used_since()
+    public async Task A_node_that_has_moved_from_SQLite_is_refused_that_journal_also_in_a_copy()
     {
-        var (folder, node) = (Directory.CreateDirectory(_root.File("n1")).FullName, new NodeId("n1"));
-        var sqlite = new OwnJournals(ProgramJournals.Sqlite, new(new GroupId("default"), JournalCluster: null));
-        sqlite.Open(folder, node, wasThere: false).Dispose();
+        OpenSqlite(wasThere: false).Dispose();
         Run("n1", await DatabaseAsync(), appends: 3);
+        MakeSqliteNewer();
 
-        var refused = Assert.Throws<RaftConfigurationException>(() => sqlite.Open(folder, node, wasThere: true));
+        var refused = Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
 
         Assert.Contains("Set RAFT_JOURNAL=postgres", refused.Message, StringComparison.Ordinal);
-        var moved = File.GetLastWriteTimeUtc(_root.File("n1/postgres/journal-state"));
-        File.SetLastWriteTimeUtc(_root.File("n1/journal-state"), moved.AddSeconds(1));
-        using var returned = sqlite.Open(folder, node, wasThere: true);
-        Assert.Null(returned.Loss);
+    }
+
+    [PostgresFact]
+    public async Task A_node_that_an_earlier_release_moved_is_refused_its_SQLite_journal_unless_it_was_used_since()
+    {
+        OpenSqlite(wasThere: false).Dispose();
+        Run("n1", await DatabaseAsync(), appends: 3);
+        File.Delete(_root.File("n1/postgres/moved-from-sqlite"));
+
+        Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
+
+        MakeSqliteNewer();
+        using var returned = OpenSqlite(wasThere: true);
+        Assert.Null(returned.Loss());
     }
 
     [PostgresFact]
@@ -282,6 +292,13 @@ public sealed class PostgresLossTests : IDisposable
 
         Assert.ThrowsAny<NpgsqlException>(kept.Check);
     }
+
+    private INodeJournal OpenSqlite(bool wasThere) =>
+        new OwnJournals(ProgramJournals.Sqlite, new(new GroupId("default"), JournalCluster: null))
+            .Open(Directory.CreateDirectory(_root.File("n1")).FullName, new NodeId("n1"), wasThere);
+
+    private void MakeSqliteNewer() => File.SetLastWriteTimeUtc(
+        _root.File("n1/journal-state"), File.GetLastWriteTimeUtc(_root.File("n1/postgres/journal-state")).AddSeconds(1));
 
     private static OwnJournals JournalsOf(PostgresDatabase database, GroupJournal own) =>
         new(new PostgresJournals(database, node => $"{own.JournalCluster}/{own.Group}/{node}", new JournalHost()), own);

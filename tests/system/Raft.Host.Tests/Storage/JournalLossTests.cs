@@ -224,6 +224,6 @@ public sealed class JournalLossTests : IDisposable
     private string? LossIn(string node)
     {
         using var folder = DataFolder.Open(_root.File(node), new NodeId("n1"));
-        return folder.Journal.Loss;
+        return folder.Journal.Loss();
     }
 }

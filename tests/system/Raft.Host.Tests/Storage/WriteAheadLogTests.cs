@@ -72,7 +72,7 @@ public sealed class WriteAheadLogTests : IDisposable
 
             using var folder = DataFolder.Open(torn.File("n1"), new NodeId("n1"));
 
-            Assert.Null(folder.Journal.Loss);
+            Assert.Null(folder.Journal.Loss());
             Assert.False(new FileInfo(torn.File("n1/journal.db-wal")).Length > 0);
         }
     }
@@ -91,7 +91,7 @@ public sealed class WriteAheadLogTests : IDisposable
     private string? Start()
     {
         using var folder = DataFolder.Open(_root.File("n1"), new NodeId("n1"));
-        return folder.Journal.Loss;
+        return folder.Journal.Loss();
     }
 
     /// <summary>Returns the numbers of the frames that end a transaction.</summary>
