@@ -63,7 +63,12 @@ public sealed class PlacedServiceTests
     [Trait(Lane.Name, Lane.Soak)]
     public async Task The_replicas_of_a_dead_process_are_rebuilt_and_it_joins_anew_when_it_returns()
     {
-        await using var fleet = new Fleet { Options = (_, raft) => raft.RebuildAfter = TimeSpan.FromSeconds(4) };
+        // A split that n1's end interrupts is given up only after twice the fleet's long request timeout.
+        await using var fleet = new Fleet
+        {
+            Options = (_, raft) => raft.RebuildAfter = TimeSpan.FromSeconds(4),
+            Tills = tills => tills.MaxGroups = 2,
+        };
         await fleet.StartAsync(1, 2, 3, 4);
         await PayAsync(fleet, 4);
         await fleet.SettlesAsync(status => Of(status, N4)?.Replicas > 0);
