@@ -18,7 +18,8 @@ internal sealed class PostgresMarks : IDisposable
     public PostgresMarks(string dataFolder)
     {
         _dataFolder = dataFolder;
-        var folder = Directory.CreateDirectory(FolderIn(dataFolder)).FullName;
+        Move = new JournalMove(dataFolder);
+        var folder = Directory.CreateDirectory(Move.Target).FullName;
         Writer = WriterOf(folder);
         _byGroup = new ReachedByGroup(folder);
         Clusters = new KnownClusters(folder);
@@ -41,14 +42,8 @@ internal sealed class PostgresMarks : IDisposable
     /// <inheritdoc cref="JournalMarks.Groups"/>
     public IReadOnlySet<string> Groups => _marks.Groups;
 
-    /// <summary>Returns the folder of the marks.</summary>
-    public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, "postgres");
-
-    /// <summary>Returns whether a folder last used PostgreSQL. Any SQLite journal in it lacks what the node did since.</summary>
-    /// <remarks>Release 0.4 left no mark of a move, so its folders are judged by file times, which a copy may change.</remarks>
-    public static bool AreCurrentIn(string dataFolder) => File.Exists(MarkOfMoveIn(dataFolder))
-        || (JournalMarks.GroupsIn(FolderIn(dataFolder)).Count > 0
-            && JournalMarks.LastUseOf(FolderIn(dataFolder)) >= JournalMarks.LastUseOf(dataFolder));
+    /// <summary>Records whether a SQLite journal in the data folder is out of date.</summary>
+    public JournalMove Move { get; }
 
     /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
     /// <param name="first">The journal of the first node that starts.</param>
@@ -59,7 +54,7 @@ internal sealed class PostgresMarks : IDisposable
         string[] known = [.. highest.Keys];
         var events = highest.Values.Sum();
         var hasFile = File.Exists(Path.Combine(_dataFolder, "journal.db"));
-        if (hasFile && !File.Exists(MarkOfMoveIn(_dataFolder))) FileSync.Replace(MarkOfMoveIn(_dataFolder), "");
+        if (hasFile) Move.Begin(isFirstStart: events == 0 && !_marks.Exist);
         var hadFile = events == 0 && hasFile;
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
@@ -97,8 +92,6 @@ internal sealed class PostgresMarks : IDisposable
     /// <summary>If the first journal has another name there, all have.</summary>
     private HashSet<string> GroupsInSqlite(string first) =>
         JournalMarks.GroupsIn(_dataFolder) is var groups && groups.Contains(first) ? groups : [];
-
-    private static string MarkOfMoveIn(string dataFolder) => Path.Combine(FolderIn(dataFolder), "moved-from-sqlite");
 
     private static string WriterOf(string folder)
     {

@@ -20,7 +20,6 @@ internal sealed class PostgresMonitor : INodeJournal
 
     private readonly Lock _once = new();
     private readonly JournalHost _host;
-    private readonly PostgresMarks? _marks;
     private readonly ConcurrentDictionary<string, bool> _nodes = new();
     private readonly ITimer _timer;
 
@@ -40,8 +39,8 @@ internal sealed class PostgresMonitor : INodeJournal
     {
         Database = database;
         _host = host;
-        _marks = dataFolder is null ? null : new PostgresMarks(dataFolder);
-        Writer = _marks?.Writer ?? Guid.NewGuid().ToString("N");
+        Marks = dataFolder is null ? null : new PostgresMarks(dataFolder);
+        Writer = Marks?.Writer ?? Guid.NewGuid().ToString("N");
         Takeover = new JournalTakeover(database, Writer, host);
         Disk = new SharedProbe(new DatabaseProbe(database).Measure);
         _timer = host.Time.CreateTimer(_ => Look(), state: null, Interval, Interval);
@@ -59,13 +58,14 @@ internal sealed class PostgresMonitor : INodeJournal
     /// <summary>The journals of the nodes that have started.</summary>
     public string[] Nodes => [.. _nodes.Keys];
 
-    public string? Loss => _marks?.Loss;
+    /// <summary>The marks in the data folder; null without a folder.</summary>
+    public PostgresMarks? Marks { get; }
 
     public string Config => ConfigOf(Database);
 
     public IDiskProbe Disk { get; }
 
-    IEnumerable<string> IReportingJournal.Names => _marks?.Groups ?? Enumerable.Empty<string>();
+    IEnumerable<string> IReportingJournal.Names => Marks?.Groups ?? Enumerable.Empty<string>();
 
     /// <summary>Returns HOCON for the plugin. Writes block until they are durable, so it has a thread of its own.</summary>
     public static string ConfigOf(PostgresDatabase database) => $$"""
@@ -101,7 +101,7 @@ internal sealed class PostgresMonitor : INodeJournal
     {
         try
         {
-            if (_noted is null) Begin(persistenceId, _marks is { Groups.Count: > 0 } ? [.. _marks.Groups] : [persistenceId]);
+            if (_noted is null) Begin(persistenceId, Marks is { Groups.Count: > 0 } ? [.. Marks.Groups] : [persistenceId]);
         }
         catch (Exception e) when (e is UnusableJournalException or IOException or UnauthorizedAccessException)
         {
@@ -109,11 +109,11 @@ internal sealed class PostgresMonitor : INodeJournal
         }
 
         _nodes[persistenceId] = true;
-        return _marks?.Losses.Join(persistenceId) ?? _noted!.GetValueOrDefault(persistenceId);
+        return Marks?.Losses.Join(persistenceId) ?? _noted!.GetValueOrDefault(persistenceId);
     }
 
     /// <summary>Without a folder, the record would be lost together with the events.</summary>
-    public bool TryBeginRecovery(ClusterId cluster) => _marks?.Losses.TryBeginRecovery(cluster) ?? true;
+    public bool TryBeginRecovery(ClusterId cluster) => Marks?.Losses.TryBeginRecovery(cluster) ?? true;
 
     /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
     public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);
@@ -122,7 +122,7 @@ internal sealed class PostgresMonitor : INodeJournal
     public void OnWritten(string persistenceId, long sequenceNr)
     {
         Reach(persistenceId, sequenceNr);
-        _marks?.Losses.OnWritten(persistenceId);
+        Marks?.Losses.OnWritten(persistenceId);
     }
 
     /// <summary>Checks a journal before its node recovers from it.</summary>
@@ -136,9 +136,9 @@ internal sealed class PostgresMonitor : INodeJournal
     public void Check(string persistenceId, long highest)
     {
         if (ReachedMark.Short(highest, Reach(persistenceId, highest)) is not { } loss) return;
-        if (_marks is not null)
+        if (Marks is not null)
         {
-            _marks.Losses.RecordFor(persistenceId, loss);
+            Marks.Losses.RecordFor(persistenceId, loss);
         }
         else
         {
@@ -154,10 +154,10 @@ internal sealed class PostgresMonitor : INodeJournal
     /// <summary>Records how far the journals are.</summary>
     public void Look()
     {
-        if (_marks is null || _noted is null || !_once.TryEnter()) return;
+        if (Marks is null || _noted is null || !_once.TryEnter()) return;
         try
         {
-            if (!_isOver) Try(() => Mark(_marks));
+            if (!_isOver) Try(() => Mark(Marks));
         }
         finally
         {
@@ -173,8 +173,8 @@ internal sealed class PostgresMonitor : INodeJournal
         {
             if (_isOver) return;
             _isOver = true;
-            if (_noted is not null) Try(_marks is null ? MarkEnded : () => Mark(_marks));
-            _marks?.Dispose();
+            if (_noted is not null) Try(Marks is null ? MarkEnded : () => Mark(Marks));
+            Marks?.Dispose();
             Database.ClearPool();
         }
     }
@@ -203,13 +203,13 @@ internal sealed class PostgresMonitor : INodeJournal
             {
                 var connection = Database.OpenForWriting();
                 using var session = new PostgresSession(connection);
-                if (_marks is not null && session.Newest(first).Writer != Writer
+                if (Marks is not null && session.Newest(first).Writer != Writer
                     && NodeRows.Owners(connection, [first]) is [var owner])
-                    _marks.Clusters.RequireSame(owner, Database.Name);
+                    Marks.Clusters.RequireSame(owner, Database.Name);
                 Takeover.Begin(session, first);
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
-                _marks?.Begin(first, highest);
+                Marks?.Begin(first, highest);
                 if (highest.Values.Sum() == 0) WarnOfOtherJournal(session, first, prefix: "");
                 else if (hasOneGroup) WarnOfOtherJournal(session, first, first.Split('/')[0] + "/");
                 return NodeRows.NotedLosses(connection);

@@ -15,7 +15,7 @@ internal sealed class PostgresServiceJournals(PostgresDatabase database, Journal
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns whether a folder has the marks of such journals.</summary>
-    public static bool AreIn(string folder) => Directory.Exists(PostgresMarks.FolderIn(folder));
+    public static bool AreIn(string folder) => Directory.Exists(new JournalMove(folder).Target);
 
     public void AddTo(AkkaConfigurationBuilder akka, string folder) =>
         akka.WithPostgresJournal(database.ConnectionString, options => options.Folder = folder);
@@ -23,7 +23,7 @@ internal sealed class PostgresServiceJournals(PostgresDatabase database, Journal
     public IReadOnlyList<JournalOwner> OwnersIn(string folder) => database.Try(host, () =>
     {
         using var connection = database.OpenForReading();
-        return NodeRows.Owners(connection, [.. JournalMarks.GroupsIn(PostgresMarks.FolderIn(folder))]);
+        return NodeRows.Owners(connection, [.. JournalMarks.GroupsIn(new JournalMove(folder).Target)]);
     });
 
     public IReadOnlyList<NodeId> SetAside(

@@ -15,6 +15,8 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
     /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere)
     {
+        if (new JournalMove(folder).IsDone)
+            throw new UnusableJournalException($"The journal of {folder} is in PostgreSQL. Use that database, and not SQLite.");
         var file = new JournalFile(Path.Combine(folder, FileName));
         try
         {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
-using Raft.Actors.Postgres;
+using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
 using Raft.Hosting.Settings;
 
@@ -20,11 +20,10 @@ internal static class ForgottenData
     /// <exception cref="RaftConfigurationException">The settings lead to no journal, and one may be the node's own.</exception>
     public static void CheckFolder(ServiceSettings settings, string node, bool isSole)
     {
-        static bool HasJournal(string folder) => SqliteServiceJournals.AreIn(folder) || PostgresMarks.AreCurrentIn(folder);
+        static bool HasJournal(string folder) => SqliteServiceJournals.AreIn(folder) || new JournalMove(folder).IsDone;
         var (data, own) = (settings.Data, Path.Combine(settings.Data, node));
-        if (settings.Postgres is null && PostgresMarks.AreCurrentIn(own))
-            throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; "
-                + (SqliteServiceJournals.AreIn(own) ? "or for its older SQLite file, move postgres/ away." : ToBeginEmpty));
+        if (settings.Postgres is null && new JournalMove(own).IsDone)
+            throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; {ToBeginEmpty}");
         if (!Directory.Exists(data) || Directory.Exists(own)) return;
         if (HasJournal(data))
             throw new RaftConfigurationException(

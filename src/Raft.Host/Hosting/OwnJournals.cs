@@ -18,13 +18,13 @@ internal sealed class OwnJournals(INodeJournals journals, GroupJournal own) : IN
 
     private string? WhyRefused(string folder, NodeId node, bool wasThere)
     {
-        var (inFile, inDatabase) = (JournalMarks.GroupsIn(folder), JournalMarks.GroupsIn(PostgresMarks.FolderIn(folder)));
+        var (inFile, inDatabase) = (JournalMarks.GroupsIn(folder), JournalMarks.GroupsIn(new JournalMove(folder).Target));
         if (!wasThere && inFile.Count + inDatabase.Count > 0)
             return $"{folder} is the data folder of a service, since it has a journal and no file node-id. Set RAFT_DATA to "
                 + "another one: raft node would overwrite the service's state.";
-        if (journals is not PostgresJournals && PostgresMarks.AreCurrentIn(folder))
+        if (journals is not PostgresJournals && new JournalMove(folder).IsDone)
             return $"{folder} belongs to a node with its journal in PostgreSQL. Set RAFT_JOURNAL=postgres and "
-                + "RAFT_JOURNAL_CONNECTION. Only if the node never became ready there, move its folder postgres away instead.";
+                + "RAFT_JOURNAL_CONNECTION.";
         var groups = new JournalNames(folder, inFile.Union(inDatabase), node.Value).Groups;
         var other = groups.FirstOrDefault(name => name != own.Group.Value);
         if (other is not null && !groups.Contains(own.Group.Value))

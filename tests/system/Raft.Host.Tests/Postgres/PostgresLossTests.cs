@@ -79,7 +79,7 @@ public sealed class PostgresLossTests : IDisposable
     public async Task A_node_that_has_moved_from_SQLite_is_refused_that_journal_also_in_a_copy()
     {
         OpenSqlite(wasThere: false).Dispose();
-        Run("n1", await DatabaseAsync(), appends: 3);
+        Run("n1", await DatabaseAsync(), appends: 3, cluster: "shop");
         MakeSqliteNewer();
 
         var refused = Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
@@ -92,7 +92,7 @@ public sealed class PostgresLossTests : IDisposable
     {
         OpenSqlite(wasThere: false).Dispose();
         Run("n1", await DatabaseAsync(), appends: 3);
-        File.Delete(_root.File("n1/postgres/moved-from-sqlite"));
+        File.Delete(_root.File("n1/journal-move"));
 
         Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
 
@@ -222,7 +222,7 @@ public sealed class PostgresLossTests : IDisposable
         await File.WriteAllTextAsync(_root.File("n1/journal.db"), "");
         using var keeper = Begin("n1", await DatabaseAsync());
 
-        Assert.Equal($"the database has no journal {Id}, and the data folder has one in SQLite", keeper.Loss);
+        Assert.Equal($"the database has no journal {Id}, and the data folder has one in SQLite", keeper.Loss());
     }
 
     [PostgresFact]
@@ -323,7 +323,9 @@ public sealed class PostgresLossTests : IDisposable
         for (var i = 1; i <= appends; i++)
         {
             var row = new JournalRow(Id, highest + i, Created: 1, [1], Tags: "", Manifest: "", SerializerId: 4);
-            session.Insert([cluster is null ? row : Forming(cluster, row.SequenceNr)], keeper.Writer);
+            if (cluster is not null) row = Forming(cluster, row.SequenceNr);
+            keeper.Marks!.Move.BeforeWrite(row);
+            session.Insert([row], keeper.Writer);
             keeper.OnWritten(Id, row.SequenceNr);
         }
     }
@@ -340,7 +342,7 @@ public sealed class PostgresLossTests : IDisposable
     private string? LossIn(string folder, PostgresDatabase database)
     {
         using var keeper = Begin(folder, database);
-        return keeper.Loss;
+        return keeper.Loss();
     }
 
     private PostgresMonitor Begin(string folder, PostgresDatabase database) =>

@@ -194,7 +194,7 @@ public sealed class ServiceTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(_root, Counters));
 
-        Assert.Contains("Set Raft:Postgres; or for its older SQLite file", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is in PostgreSQL. Set Raft:Postgres;", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
