@@ -28,12 +28,11 @@ internal static class ActorsCommand
         {
             of, under, depth, limit,
         };
-        command.Does((call, cancellationToken) => call.ShowAsync<ActorsAnswer>(
+        return command.Does((call, cancellationToken) => call.ShowAsync<ActorsAnswer>(
             $"/api/actors?node={Uri.EscapeDataString(call.Parsed.GetValue(of)!)}"
             + $"&under={Uri.EscapeDataString(call.Parsed.GetValue(under)!)}"
             + $"&depth={Readable.Number(call.Parsed.GetValue(depth))}&limit={Readable.Number(call.Parsed.GetValue(limit))}",
             ActorsText.Write,
             cancellationToken));
-        return command;
     }
 }

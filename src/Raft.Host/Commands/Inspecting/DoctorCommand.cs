@@ -18,7 +18,7 @@ internal static class DoctorCommand
             + $"and what to do. Exit codes: 0 if nothing is wrong, {ExitCode.Warnings} for warnings, {ExitCode.Problems} for "
             + "problems.",
             "the response of /api/doctor");
-        command.WithGroupOption("all").Does(async (call, cancellationToken) =>
+        return command.WithGroupOption("all").Does(async (call, cancellationToken) =>
         {
             var groups = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
             var doctor = await call.ShowAsync<DoctorAnswer>("/api/doctor", DoctorText.Write, cancellationToken)
@@ -31,6 +31,5 @@ internal static class DoctorCommand
                 _ => ExitCode.Done,
             };
         });
-        return command;
     }
 }

@@ -34,7 +34,7 @@ internal static class KindsCommand
         {
             kind, name, prefix, after, limit, consistency,
         };
-        command.Does(
+        return command.Does(
             (call, cancellationToken) => (call.Parsed.GetValue(kind), call.Parsed.GetValue(name)) switch
             {
                 (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
@@ -51,7 +51,6 @@ internal static class KindsCommand
             },
             "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
             + "--node http://localhost:5101/raft; the service shows them if MapRaft has options.Actors.");
-        return command;
     }
 
     /// <summary>Fails after a partial list was printed, so that no script takes it for the whole one.</summary>

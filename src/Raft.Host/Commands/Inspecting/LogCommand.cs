@@ -19,9 +19,8 @@ internal static class LogCommand
         var limit = NumberOption.Create(
             "--limit", "Maximum number of entries to show.", DefaultLimit, min: 1, ApiLimits.MaxLogPage);
         var command = new ClientCommand("log", "Show entries of a node's log.", "the response of /api/log") { from, limit };
-        command.WithGroupOption().Does((call, cancellationToken) =>
+        return command.WithGroupOption().Does((call, cancellationToken) =>
             RunAsync(call, call.Parsed.GetValue(from), call.Parsed.GetValue(limit), cancellationToken));
-        return command;
     }
 
     private static async Task RunAsync(ClientCall call, long? from, int limit, CancellationToken cancellationToken)

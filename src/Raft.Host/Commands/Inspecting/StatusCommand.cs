@@ -17,8 +17,7 @@ internal static class StatusCommand
             "status",
             "Show a node and its view of the cluster: roles, terms and log positions.",
             "the response of /api/status, with that of /api/cluster as the property 'cluster',");
-        command.WithGroupOption().Does(RunAsync);
-        return command;
+        return command.WithGroupOption().Does(RunAsync);
     }
 
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)

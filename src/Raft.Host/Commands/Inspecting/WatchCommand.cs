@@ -27,9 +27,8 @@ internal static class WatchCommand
         {
             nodes, once,
         };
-        command.SetReportingAction((parsed, cancellationToken) => RunAsync(
+        return command.SetReportingAction((parsed, cancellationToken) => RunAsync(
             parsed.GetRequiredValue(nodes), parsed.GetValue(once), parsed.InvocationConfiguration.Output, cancellationToken));
-        return command;
     }
 
     private static async Task<int> RunAsync(Uri[] nodes, bool isOnce, TextWriter output, CancellationToken cancellationToken)

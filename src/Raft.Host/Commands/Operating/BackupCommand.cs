@@ -35,9 +35,8 @@ internal static class BackupCommand
             file,
             stale,
         };
-        command.WithGroupOption("all").Does((call, cancellationToken) =>
+        return command.WithGroupOption("all").Does((call, cancellationToken) =>
             RunAsync(call, call.Parsed.GetRequiredValue(file), call.Parsed.GetValue(stale), cancellationToken));
-        return command;
     }
 
     /// <summary>Copies a download.</summary>

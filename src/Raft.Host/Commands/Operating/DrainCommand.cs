@@ -27,14 +27,13 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
         {
             if (result.GetValue(dryRun) && result.GetValue(undo)) result.AddError("Use either --dry-run or --undo.");
         });
-        command.Does((call, cancellationToken) =>
+        return command.Does((call, cancellationToken) =>
         {
             var drain = new DrainCommand(call, new NodeId(call.Parsed.GetRequiredValue(node)));
             return call.Parsed.GetValue(dryRun) ? drain.PlanAsync(cancellationToken)
                 : call.Parsed.GetValue(undo) ? drain.UndoAsync(cancellationToken)
                 : drain.RunAsync(waits: !call.Parsed.GetValue(noWait), cancellationToken);
         });
-        return command;
     }
 
     private async Task PlanAsync(CancellationToken cancellationToken)

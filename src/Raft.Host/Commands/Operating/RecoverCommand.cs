@@ -45,7 +45,7 @@ internal static class RecoverCommand
             abandon,
         };
         var online = new OnlineRecovery(command, yes, floor);
-        command.SetReportingAction((parsed, cancellationToken) =>
+        return command.SetReportingAction((parsed, cancellationToken) =>
         {
             if (online.IsMeant(parsed)) return online.RunAsync(parsed, variables, cancellationToken);
             var request = new RecoverRequest(parsed.GetRequiredValue(data), parsed.GetValue(members) ?? [], parsed.GetValue(yes))
@@ -55,7 +55,6 @@ internal static class RecoverCommand
             };
             return RunAsync(request, variables, parsed.InvocationConfiguration, cancellationToken);
         });
-        return command;
     }
 
     private static Option<GroupId[]> AbandonOption() => new("--abandon")

@@ -45,14 +45,13 @@ internal static class RestoreCommand
             floor.Index,
             floor.Term,
         };
-        command.SetReportingAction((parsed, cancellationToken) =>
+        return command.SetReportingAction((parsed, cancellationToken) =>
         {
             var request = new RestoreRequest(
                 parsed.GetRequiredValue(data), parsed.GetRequiredValue(members), parsed.GetValue(trust), parsed.GetValue(group),
                 floor.Of(parsed));
             return RunAsync(parsed.GetRequiredValue(file), request, variables, parsed.InvocationConfiguration, cancellationToken);
         });
-        return command;
     }
 
     private static async Task<int> RunAsync(

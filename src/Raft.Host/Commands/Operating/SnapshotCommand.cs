@@ -15,8 +15,7 @@ internal static class SnapshotCommand
             "snapshot",
             "Make a node take a snapshot of its state and drop the log entries that the snapshot replaces.",
             "the response of /api/snapshot");
-        command.WithGroupOption().Does(RunAsync);
-        return command;
+        return command.WithGroupOption().Does(RunAsync);
     }
 
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)

@@ -20,8 +20,7 @@ internal static class TransferCommand
         {
             target,
         };
-        command.WithGroupOption().Does((call, cancellationToken) => call.PostAsync<TransferAnswer>(
+        return command.WithGroupOption().Does((call, cancellationToken) => call.PostAsync<TransferAnswer>(
             "/api/leadership/transfer", new { to = call.Parsed.GetValue(target) }, TransferText.Write, cancellationToken));
-        return command;
     }
 }

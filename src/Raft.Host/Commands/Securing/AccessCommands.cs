@@ -38,11 +38,10 @@ internal static class AccessCommands
         var limit = NumberOption.Create("--limit", "Number of records.", standard: 50, min: 1, AccessState.MaxPage);
         var before = NumberOption.Position("--before", "Show only records with a lower index.");
         var command = new ClientCommand("audit", "Show who did what, when and from where.", "the records") { limit, before };
-        command.Does((call, cancellationToken) => call.ShowAsync<AuditAnswer>(
+        return command.Does((call, cancellationToken) => call.ShowAsync<AuditAnswer>(
             $"/api/audit?limit={call.Parsed.GetValue(limit)}&before={call.Parsed.GetValue(before) ?? long.MaxValue}",
             AccessText.Write,
             cancellationToken), NoTokens);
-        return command;
     }
 
     private static void AddCreate(ClientCommand tokens)

@@ -40,7 +40,7 @@ internal static class VerifyCommand
         };
         var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
         Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };
-        command.SetReportingAction(async (parsed, cancellationToken) =>
+        return command.SetReportingAction(async (parsed, cancellationToken) =>
         {
             var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(variables.Cluster());
             var keys = new CertificateKeys(trusted);
@@ -50,16 +50,14 @@ internal static class VerifyCommand
             foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
             return ExitCode.Done;
         });
-        return command;
     }
 
     public static Command CreateReceipt()
     {
         var index = new Argument<long>("INDEX") { Description = "The index that the write printed." };
         var command = new ClientCommand("receipt", "Print a receipt that a write is committed, for raft verify.", "it") { index };
-        command.WithGroupOption().Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
+        return command.WithGroupOption().Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
             await call.Api.SendAsync(HttpMethod.Get, $"/api/receipts/{call.Parsed.GetValue(index)}", cancellationToken)));
-        return command;
     }
 
     private static async Task<string[]> VerifyAsync(

@@ -54,11 +54,12 @@ internal sealed class ClientCommand : Command
     /// <summary>Sets the action of the command. If it does not throw, the exit code is <see cref="ExitCode.Done"/>.</summary>
     /// <param name="action">The action.</param>
     /// <param name="ifNoRoute">What to say if the server lacks this part of the API; null for the server's answer.</param>
-    public void Does(Func<ClientCall, CancellationToken, Task> action, string? ifNoRoute = null) => Does(async (call, token) =>
-    {
-        await OnRouteAsync(action(call, token), ifNoRoute).ConfigureAwait(false);
-        return ExitCode.Done;
-    });
+    public ClientCommand Does(Func<ClientCall, CancellationToken, Task> action, string? ifNoRoute = null) =>
+        Does(async (call, token) =>
+        {
+            await OnRouteAsync(action(call, token), ifNoRoute).ConfigureAwait(false);
+            return ExitCode.Done;
+        });
 
     /// <summary>Waits for requests, and fails with a sentence if the server lacks their part of the API.</summary>
     private static async Task OnRouteAsync(Task requests, string? ifNoRoute)
@@ -74,22 +75,20 @@ internal sealed class ClientCommand : Command
     }
 
     /// <summary>Sets the action of the command, which returns the exit code.</summary>
-    public void Does(Func<ClientCall, CancellationToken, Task<int>> action) => this.SetReportingAction(async (parsed, token) =>
-    {
-        using var api = new NodeApi(
-            parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)))
+    public ClientCommand Does(Func<ClientCall, CancellationToken, Task<int>> action) =>
+        this.SetReportingAction(async (parsed, token) =>
         {
-            OnFailover = why => Terminal.WriteLine(parsed.InvocationConfiguration.Error, $"raft: {why}", Tone.Warning),
-        };
-        if (_group is not null && parsed.GetValue(_group) is { } group)
-            await ServiceGroups.SelectAsync(api, group, token).ConfigureAwait(false);
-        return await action(new ClientCall(parsed, api, parsed.GetValue(_json)), token).ConfigureAwait(false);
-    });
+            using var api = new NodeApi(
+                parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)))
+            {
+                OnFailover = why => Terminal.WriteLine(parsed.InvocationConfiguration.Error, $"raft: {why}", Tone.Warning),
+            };
+            if (_group is not null && parsed.GetValue(_group) is { } group)
+                await ServiceGroups.SelectAsync(api, group, token).ConfigureAwait(false);
+            return await action(new ClientCall(parsed, api, parsed.GetValue(_json)), token).ConfigureAwait(false);
+        });
 
-    /// <summary>
-    /// Runs an action. If a request fails, prints one line to standard error and returns the <see cref="ExitCode"/> that tells
-    /// why.
-    /// </summary>
+    /// <summary>Runs an action. If a request fails, prints one line to standard error and returns its exit code.</summary>
     public static async Task<int> ReportAsync(
         InvocationConfiguration console, Func<Task<int>> action, CancellationToken cancellationToken)
     {
@@ -152,8 +151,12 @@ internal sealed record ClientCall(ParseResult Parsed, NodeApi Api, bool IsJson)
 /// <summary>The action of a command whose requests can fail.</summary>
 internal static class ReportingAction
 {
-    /// <summary>Sets an action that runs in <see cref="ClientCommand.ReportAsync"/>.</summary>
-    public static void SetReportingAction(this Command command, Func<ParseResult, CancellationToken, Task<int>> action) =>
+    /// <summary>Sets an action that runs in <see cref="ClientCommand.ReportAsync"/>, and returns the command.</summary>
+    public static T SetReportingAction<T>(this T command, Func<ParseResult, CancellationToken, Task<int>> action)
+        where T : Command
+    {
         command.SetAction((parsed, stop) =>
             ClientCommand.ReportAsync(parsed.InvocationConfiguration, () => action(parsed, stop), stop));
+        return command;
+    }
 }

@@ -56,7 +56,7 @@ internal static class BenchCommand
             if (result.GetResult(urls) is not null && result.GetValue(tls))
                 result.AddError($"{NodeOption.Urls} and --tls are mutually exclusive: a running cluster has its own settings.");
         });
-        command.SetReportingAction((parsed, cancellationToken) =>
+        return command.SetReportingAction((parsed, cancellationToken) =>
         {
             var load = new BenchLoad(
                 parsed.GetValue(mode)!,
@@ -71,6 +71,5 @@ internal static class BenchCommand
                 : run.EmbeddedAsync(
                     parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", parsed.GetValue(tls), cancellationToken);
         });
-        return command;
     }
 }

@@ -56,14 +56,13 @@ internal static class KeyValueCommands
         {
             prefix, limit, cursor, consistency,
         };
-        command.Does((call, cancellationToken) => ListAsync(
+        return command.Does((call, cancellationToken) => ListAsync(
             call,
             $"/api/kv?prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
             + $"&limit={Readable.Number(call.Parsed.GetValue(limit))}"
             + $"&cursor={Uri.EscapeDataString(call.Parsed.GetValue(cursor)!)}"
             + $"&consistency={call.Parsed.GetValue(consistency)}",
             cancellationToken));
-        return command;
     }
 
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)

@@ -30,14 +30,13 @@ internal static class KeyValueRead
         {
             key, consistency,
         };
-        command.Does((call, cancellationToken) => RunAsync(
+        return command.Does((call, cancellationToken) => RunAsync(
             call,
             call.Parsed.GetRequiredValue(key),
             call.Parsed.GetRequiredValue(consistency),
             openOutput,
             isTerminal,
             cancellationToken));
-        return command;
     }
 
     private static async Task RunAsync(

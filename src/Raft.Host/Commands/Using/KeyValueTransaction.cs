@@ -38,7 +38,7 @@ internal static class KeyValueTransaction
             if (result.GetResult(json) is { Tokens.Count: > 0 } && result.GetResult(file) is not null)
                 result.AddError("Use either JSON or --file PATH.");
         });
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var input = new CommandInput("transaction", ApiLimits.MaxTransactionBytes, openInput);
             var body = await input.ReadAsync(call.Parsed.GetValue(json) ?? "-", call.Parsed.GetValue(file), cancellationToken)
@@ -48,7 +48,6 @@ internal static class KeyValueTransaction
             await call.PrintAsync(result, text, KeyValueText.Write).ConfigureAwait(false);
             return result.Succeeded ? ExitCode.Done : ExitCode.Failed;
         });
-        return command;
     }
 
     /// <summary>Deletes the keys with a prefix. An earlier release would say that the key of a DELETE is empty.</summary>

@@ -41,14 +41,13 @@ internal static class KeyValueWatch
         {
             if (result.GetValue(exact) && string.IsNullOrEmpty(result.GetValue(prefix))) result.AddError("--exact needs a key.");
         });
-        command.SetReportingAction((parsed, cancellationToken) => RunAsync(
+        return command.SetReportingAction((parsed, cancellationToken) => RunAsync(
             parsed.InvocationConfiguration,
             parsed.GetRequiredValue(nodes),
             $"{(parsed.GetValue(exact) ? "key" : "prefix")}={Uri.EscapeDataString(parsed.GetValue(prefix)!)}",
             parsed.GetValue(after) is { } id ? IdOf(id) : null,
             parsed.GetValue(json),
             cancellationToken));
-        return command;
     }
 
     private static string? IdOf(string text) => ChangeIds.Parse(text.Trim().TrimStart('+')) is { } id ? ChangeIds.Of(id) : null;

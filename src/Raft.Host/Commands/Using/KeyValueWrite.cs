@@ -41,7 +41,7 @@ internal static class KeyValueWrite
             if (isTyped == result.GetResult(file) is not null)
                 result.AddError("Use either VALUE or --file PATH.");
         });
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var (parsed, input) = (call.Parsed, new CommandInput("value", ApiLimits.MaxValueBytes, openInput));
             var bytes = await input.ReadAsync(parsed.GetValue(value), parsed.GetValue(file), cancellationToken)
@@ -55,7 +55,6 @@ internal static class KeyValueWrite
                 : PutAsync(0);
             await put.ConfigureAwait(false);
         });
-        return command;
     }
 
     /// <summary>Creates <c>delete</c>. <c>--prefix</c> precedes the text, as in <c>list</c>, or follows it.</summary>
@@ -84,7 +83,7 @@ internal static class KeyValueWrite
             if (result.GetResult(isPrefix ? ifRevision : limit) is { Option.Name: var other })
                 result.AddError($"{other} can't be used {(isPrefix ? "with" : "without")} --prefix.");
         });
-        command.Does((call, cancellationToken) =>
+        return command.Does((call, cancellationToken) =>
         {
             var parsed = call.Parsed;
             var (text, once) = (parsed.GetValue(key) ?? parsed.GetValue(prefix)!, parsed.GetValue(idempotencyKey));
@@ -93,7 +92,6 @@ internal static class KeyValueWrite
                 ? SendAsync(call, new Write(text, Value: null, parsed.GetValue(ifRevision), once), cancellationToken)
                 : KeyValueTransaction.DeletePrefixAsync(call, text, most, once, cancellationToken);
         });
-        return command;
     }
 
     private static Option<long?> IfRevision() =>

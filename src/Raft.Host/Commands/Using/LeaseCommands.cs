@@ -53,13 +53,12 @@ internal static class LeaseCommands
         {
             timeToLive, idempotencyKey,
         };
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var (time, key) = (call.Parsed.GetValue(timeToLive)!.Value, call.Parsed.GetValue(idempotencyKey));
             var (grant, text) = await GrantAsync(call.Api, time, key, cancellationToken).ConfigureAwait(false);
             await call.Out.WriteLineAsync(call.IsJson ? text : Readable.Number(grant.Id)).ConfigureAwait(false);
         });
-        return command;
     }
 
     private static Command CreateKeepAlive()
@@ -71,12 +70,11 @@ internal static class LeaseCommands
         {
             id, once, json, nodes,
         };
-        command.SetReportingAction((parsed, stop) => StoreConnection.UseAsync(
+        return command.SetReportingAction((parsed, stop) => StoreConnection.UseAsync(
             parsed.GetRequiredValue(nodes),
             store => KeepAliveAsync(
                 parsed.InvocationConfiguration, store, parsed.GetRequiredValue(id),
                 (parsed.GetValue(once), parsed.GetValue(json)), stop)));
-        return command;
     }
 
     /// <summary>Unlike a holder, this never gives up: a lease can outlast an outage beyond its time to live.</summary>
@@ -113,7 +111,7 @@ internal static class LeaseCommands
         {
             id, idempotencyKey,
         };
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var (path, key) = (PathOf(call.Parsed.GetRequiredValue(id)), call.Parsed.GetValue(idempotencyKey));
             var (lease, text) = await call.Api
@@ -121,7 +119,6 @@ internal static class LeaseCommands
                 .ConfigureAwait(false);
             await call.Out.WriteLineAsync(call.IsJson ? text : $"Lease {lease.Id} is revoked.").ConfigureAwait(false);
         });
-        return command;
     }
 
     private static ClientCommand CreateList()
@@ -129,14 +126,13 @@ internal static class LeaseCommands
         var limit = Limit("leases");
         var after = NumberOption.Position("--after", "Continue a listing after this lease.");
         var command = new ClientCommand("list", "List leases, a page at a time.", "the response of /api/leases") { limit, after };
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var path = $"/api/leases?limit={call.Parsed.GetValue(limit)}&after={call.Parsed.GetValue(after)}";
             var page = await call.ShowAsync<LeasePageAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
             if (page.Next is { } next && !call.IsJson)
                 await call.Error.WriteLineAsync($"There are more leases. Continue with --after {next}").ConfigureAwait(false);
         });
-        return command;
     }
 
     private static ClientCommand CreateShow()
@@ -147,7 +143,7 @@ internal static class LeaseCommands
         {
             id, limit, after,
         };
-        command.Does(async (call, cancellationToken) =>
+        return command.Does(async (call, cancellationToken) =>
         {
             var path = $"{PathOf(call.Parsed.GetRequiredValue(id))}?limit={call.Parsed.GetValue(limit)}"
                 + $"&after={Uri.EscapeDataString(call.Parsed.GetValue(after) ?? "")}";
@@ -155,7 +151,6 @@ internal static class LeaseCommands
             if (page.Next is not null && !call.IsJson)
                 await call.Error.WriteLineAsync("There are more. Continue with --after and the last key.").ConfigureAwait(false);
         });
-        return command;
     }
 
     private static Option<int> Limit(string items) => NumberOption.Create(

@@ -23,14 +23,13 @@ internal static class LocksCommand
         {
             name, prefix, limit, after,
         };
-        command.Does((call, cancellationToken) => call.Parsed.GetValue(name) is { } one
+        return command.Does((call, cancellationToken) => call.Parsed.GetValue(name) is { } one
             ? call.ShowAsync<ContendersAnswer>($"/api/locks/{Uri.EscapeDataString(one)}", LockText.Write, cancellationToken)
             : ListAsync(
                 call,
                 $"/api/locks?prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix) ?? "")}"
                 + $"&limit={call.Parsed.GetValue(limit)}&after={Uri.EscapeDataString(call.Parsed.GetValue(after) ?? "")}",
                 cancellationToken));
-        return command;
     }
 
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
