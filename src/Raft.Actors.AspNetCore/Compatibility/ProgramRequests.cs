@@ -16,7 +16,7 @@ internal static class ProgramRequests
     /// omit it for forms; and a form always has a content type.
     /// </summary>
     public static bool IsEmptyPost(HttpRequest request) =>
-        !HasBody(request) && !NamesOrigin(request.Headers) && (request.ContentType is null || !IsBrowser(request.Headers));
+        !MayHaveBody(request) && !NamesOrigin(request.Headers) && (request.ContentType is null || !IsBrowser(request.Headers));
 
     /// <summary>Returns whether a program asks for metrics or health.</summary>
     public static bool IsMonitoring(HttpContext context) =>
@@ -24,7 +24,7 @@ internal static class ProgramRequests
         && !NamesOrigin(context.Request.Headers)
         && !IsBrowser(context.Request.Headers);
 
-    private static bool HasBody(HttpRequest request) =>
+    public static bool MayHaveBody(HttpRequest request) =>
         request.ContentLength != 0 && request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
 
     private static bool NamesOrigin(IHeaderDictionary headers) =>

@@ -2,12 +2,12 @@ using System.Text.Unicode;
 using System.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.AspNetCore.Compatibility;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -64,9 +64,6 @@ internal sealed class RequestContract
         return false;
     }
 
-    private static bool MayHaveBody(HttpRequest request) =>
-        request.ContentLength != 0 && request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
-
     private static void RequireOneValue(string kind, string name, StringValues values)
     {
         if (values.Count > 1) throw BadOption.Of(kind, $"{name} is given {values.Count} times. Use it once.");
@@ -78,7 +75,7 @@ internal sealed class RequestContract
         var request = context.HttpContext.Request;
         if (request.QueryString.HasValue) CheckQuery(request);
         CheckHeaders(request.Headers);
-        return _document.Body is null && MayHaveBody(request) ? CheckBodyAsync(context, next) : next(context);
+        return _document.Body is null && ProgramRequests.MayHaveBody(request) ? CheckBodyAsync(context, next) : next(context);
     }
 
     private void CheckQuery(HttpRequest request)

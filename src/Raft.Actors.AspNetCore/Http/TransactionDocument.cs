@@ -63,10 +63,10 @@ internal static class TransactionDocument
 
     private static OpenApiSchema Comparison => Fields(
         "A key, and one field with which to compare it. The numbers of a missing key are 0; no comparison of its value holds.",
-        ("key", Text("The key.")),
+        ("key", ApiDocument.Text("The key.")),
         ("operator", new OpenApiSchema { Type = JsonSchemaType.String, Enum = ["=", "!=", "<", ">"], Default = "=" }),
         ("value", Base64),
-        ("text", Text("The value, as text.")),
+        ("text", ApiDocument.Text("The value, as text.")),
         ("version", ApiDocument.Integer("The number of puts since the key was created.")),
         ("createRevision", ApiDocument.Integer("The log index of the put that created it.")),
         ("revision", ApiDocument.Integer("The log index of its last put.")),
@@ -74,22 +74,20 @@ internal static class TransactionDocument
 
     private static OpenApiSchema Operation => Fields(
         "One of `get`, `getPrefix`, `put`, `delete` and `deletePrefix`. It sees the changes of the operations before it.",
-        ("get", Text("Reads this key.")),
-        ("getPrefix", Text("Reads a page of the keys with this prefix.")),
-        ("put", Text("Sets this key to `value` or `text`.")),
-        ("delete", Text("Deletes this key.")),
-        ("deletePrefix", Text("Deletes the keys with this prefix; all keys if it is empty.")),
+        ("get", ApiDocument.Text("Reads this key.")),
+        ("getPrefix", ApiDocument.Text("Reads a page of the keys with this prefix.")),
+        ("put", ApiDocument.Text("Sets this key to `value` or `text`.")),
+        ("delete", ApiDocument.Text("Deletes this key.")),
+        ("deletePrefix", ApiDocument.Text("Deletes the keys with this prefix; all keys if it is empty.")),
         ("value", Base64),
-        ("text", Text("The value, as text.")),
+        ("text", ApiDocument.Text("The value, as text.")),
         ("lease", ApiDocument.Integer("The lease with which the key of `put` ends.")),
         ("ttlMs", ApiDocument.Integer("The milliseconds after which the key of `put` is deleted. Excludes `lease`.")),
         ("limit", ApiDocument.Integer("Maximum number of keys with the prefix.")),
-        ("after", Text("The key after which `getPrefix` begins.")));
+        ("after", ApiDocument.Text("The key after which `getPrefix` begins.")));
 
     private static OpenApiSchema Base64 =>
         new() { Type = JsonSchemaType.String, Format = "byte", Description = "The value, in Base64." };
-
-    private static OpenApiSchema Text(string description) => new() { Type = JsonSchemaType.String, Description = description };
 
     private static OpenApiSchema List(string description, OpenApiSchema item) =>
         new() { Type = JsonSchemaType.Array, Description = description, Items = item, MaxItems = Transaction.MaxOperations };

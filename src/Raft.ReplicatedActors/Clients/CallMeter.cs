@@ -18,7 +18,6 @@ internal sealed class CallMeter : IDisposable
     private readonly string _node;
     private readonly Func<TimeSpan> _clock;
     private readonly Dictionary<ActorKind, (CallTally Commands, CallTally Queries)> _kinds;
-    private readonly Meter _meter = new(RaftTelemetry.Name);
     private readonly Histogram<double> _duration;
 
     /// <param name="catalog">The program's actors.</param>
@@ -29,7 +28,7 @@ internal sealed class CallMeter : IDisposable
     {
         (_groups, _node, _clock) = (groups, node, clock);
         _kinds = catalog.Kinds.ToDictionary(kind => kind, _ => (new CallTally(), new CallTally()));
-        _duration = _meter.CreateHistogram(
+        _duration = Meter.CreateHistogram(
             "raft.actor.call.duration",
             "s",
             "From the call of an actor to its result, in the process of the caller.",
@@ -83,10 +82,10 @@ internal sealed class CallMeter : IDisposable
             ]);
     }
 
-    public Meter Meter => _meter;
+    public Meter Meter { get; } = new(RaftTelemetry.Name);
 
     /// <summary>Disposes of the Meter, so that listeners drop it.</summary>
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => Meter.Dispose();
 
     internal static CallOutcome OutcomeOf(Exception? failure) => failure switch
     {

@@ -14,7 +14,4 @@ internal static class ActorKey
 
     /// <summary>An id of an effect, as in messages and snapshots.</summary>
     public static ByteString Bytes(Guid id) => ByteString.CopyFrom(id.ToByteArray(bigEndian: true));
-
-    /// <summary>The first group of an actor's key, or of an affinity key.</summary>
-    public static int GroupOf(string key, int groups) => Slot.FirstOwnerOf(Slot.Of(key, groups));
 }

@@ -38,7 +38,7 @@ public sealed partial class SimulatedCluster
             node.Disk.IsHeld = true;
 
             // Gives a node that loses its journal in this way an explanation.
-            node.Disk.Trouble.StalledUntil = _group.Loop.Now + TimeSpan.FromTicks(1);
+            node.Disk.Trouble.StalledUntil = Group.Loop.Now + TimeSpan.FromTicks(1);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed partial class SimulatedCluster
     public void StallDisk(string nodes, TimeSpan time)
     {
         HoldDisk(nodes);
-        foreach (var node in Nodes(nodes)) _group.Loop.Schedule(time, () => Release(node));
+        foreach (var node in Nodes(nodes)) Group.Loop.Schedule(time, () => Release(node));
     }
 
     /// <summary>

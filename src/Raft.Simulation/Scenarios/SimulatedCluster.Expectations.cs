@@ -17,7 +17,7 @@ public sealed partial class SimulatedCluster
     {
         ExpectRole(node, RaftRole.Leader);
         var term = StateOf(node).Term;
-        var rival = _group.Nodes.FirstOrDefault(
+        var rival = Group.Nodes.FirstOrDefault(
             n => n.Name != node && n.View.State is { IsRunning: true, Role: RaftRole.Leader } state && state.Term >= term);
         if (rival is not null)
             throw Failed($"{node} is expected to be the only leader", $"{rival} leads term {rival.View.State.Term}");
@@ -29,7 +29,7 @@ public sealed partial class SimulatedCluster
     public void ExpectNoLeader(string? nodes = null)
     {
         Settle();
-        foreach (var node in nodes is null ? _group.Nodes : Nodes(nodes))
+        foreach (var node in nodes is null ? Group.Nodes : Nodes(nodes))
         {
             if (node.View.State is { IsRunning: true, Role: RaftRole.Leader } state)
                 throw Failed($"{node} is expected not to lead", $"it leads term {state.Term}");
@@ -157,7 +157,7 @@ public sealed partial class SimulatedCluster
     public void ExpectConverged()
     {
         Settle();
-        var running = _group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
+        var running = Group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
         var leader = running.FirstOrDefault(n => n.View.State.Role == RaftRole.Leader)
             ?? throw Failed("one node is expected to lead", "none does");
         var state = leader.View.State;
@@ -177,7 +177,7 @@ public sealed partial class SimulatedCluster
     public override string ToString()
     {
         var picture = new StringBuilder();
-        foreach (var node in _group.Nodes) picture.AppendLine(Draw(node));
+        foreach (var node in Group.Nodes) picture.AppendLine(Draw(node));
         foreach (var packet in _network.Held)
         {
             var (from, to, message) = (packet.From.Machine, packet.To.Machine, packet.Message);
@@ -215,7 +215,7 @@ public sealed partial class SimulatedCluster
     private string Applied(SimulatedNode node)
     {
         ClientReply? answer = null;
-        _client.AskLocally(
+        Client.AskLocally(
             node.Supervisor!, id => new ClientQuery([new Query(id, default)], ReadConsistency.Stale), reply => answer = reply);
         Settle();
         return answer is QueryAnswered answered ? $"'{Encoding.UTF8.GetString(answered.Result.Span)}'" : "not told";

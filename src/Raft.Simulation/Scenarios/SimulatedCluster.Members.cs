@@ -12,9 +12,9 @@ public sealed partial class SimulatedCluster
     /// <param name="change">The change.</param>
     public ScenarioChange ChangeMembers(string via, MembersChange change)
     {
-        if (_client.AwaitsOperator) throw new InvalidOperationException("Another request of an operator is in progress.");
+        if (Client.AwaitsOperator) throw new InvalidOperationException("Another request of an operator is in progress.");
         var answer = new ScenarioChange(this);
-        _client.Operate(Node(via).SupervisorEndpoint, new ChangeMembers(change), reply => answer.Reply = reply);
+        Client.Operate(Node(via).SupervisorEndpoint, new ChangeMembers(change), reply => answer.Reply = reply);
         Settle();
         return answer;
     }
@@ -78,7 +78,7 @@ public sealed partial class SimulatedCluster
         }
     }
 
-    private ClusterConfiguration MembersOf(string node) => _group.Observer.Cluster.MembersOf(Node(node).View);
+    private ClusterConfiguration MembersOf(string node) => Group.Observer.Cluster.MembersOf(Node(node).View);
 
     private static string Words(IEnumerable<NodeId> nodes) =>
         string.Join(' ', nodes.Select(n => n.Value).Order(StringComparer.Ordinal));

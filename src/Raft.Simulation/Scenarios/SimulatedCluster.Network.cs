@@ -31,7 +31,7 @@ public sealed partial class SimulatedCluster
     {
         foreach (var node in Nodes(nodes))
         {
-            var others = _group.Nodes.Where(other => other != node).ToArray();
+            var others = Group.Nodes.Where(other => other != node).ToArray();
             _network.Cut([node], others);
             _network.Cut(others, [node]);
         }

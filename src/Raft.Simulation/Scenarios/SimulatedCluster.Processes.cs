@@ -10,8 +10,8 @@ public sealed partial class SimulatedCluster
     /// <returns>The cluster.</returns>
     public SimulatedCluster Start(string? nodes = null)
     {
-        foreach (var node in nodes is null ? _group.Nodes : Nodes(nodes)) node.Host.Start("start");
-        foreach (var client in _hasStarted ? [] : _group.Clients) client.Start();
+        foreach (var node in nodes is null ? Group.Nodes : Nodes(nodes)) node.Host.Start("start");
+        foreach (var client in _hasStarted ? [] : Group.Clients) client.Start();
         _hasStarted = true;
         Settle();
         return this;
@@ -44,7 +44,7 @@ public sealed partial class SimulatedCluster
     {
         foreach (var node in Nodes(nodes))
         {
-            if (node.Process is { } process) _group.System.Stop(process.Root);
+            if (node.Process is { } process) Group.System.Stop(process.Root);
         }
 
         Settle();
@@ -64,7 +64,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Pause(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Pause(_group.Loop);
+        foreach (var node in Nodes(nodes)) node.Process?.Pause(Group.Loop);
         Settle();
     }
 
@@ -72,7 +72,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Resume(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Resume(_group.Loop);
+        foreach (var node in Nodes(nodes)) node.Process?.Resume(Group.Loop);
         Settle();
     }
 

@@ -54,9 +54,9 @@ public sealed partial class SimulatedCluster
     /// <param name="to">The new leader; null to let the leader choose it.</param>
     public ScenarioTransfer Transfer(string via, string? to = null)
     {
-        if (_client.AwaitsOperator) throw new InvalidOperationException("Another request of an operator is in progress.");
+        if (Client.AwaitsOperator) throw new InvalidOperationException("Another request of an operator is in progress.");
         var transfer = new ScenarioTransfer(this);
-        _client.Operate(
+        Client.Operate(
             Node(via).SupervisorEndpoint,
             new TransferLeadership(to is null ? null : new NodeId(to)),
             reply => transfer.Reply = reply);
@@ -64,7 +64,7 @@ public sealed partial class SimulatedCluster
         return transfer;
     }
 
-    internal void OnEnded(Operation operation) => _group.Observer.OnReturned(operation);
+    internal void OnEnded(Operation operation) => Group.Observer.OnReturned(operation);
 
     /// <summary>Sends a request whose bytes are not text.</summary>
     internal ScenarioRequest Send(string via, Request request)
@@ -85,10 +85,10 @@ public sealed partial class SimulatedCluster
 
     private ScenarioRequest AskNode(SimulatedNode node, Request request)
     {
-        var operation = new Operation(-1, request, _group.Loop.Steps, _group.Loop.Now);
+        var operation = new Operation(-1, request, Group.Loop.Steps, Group.Loop.Now);
         var scenarioRequest = new ScenarioRequest(this, operation);
-        _group.Observer.OnInvoked(operation);
-        _client.Send(node.SupervisorEndpoint, id => MessageOf(request, id), scenarioRequest.End);
+        Group.Observer.OnInvoked(operation);
+        Client.Send(node.SupervisorEndpoint, id => MessageOf(request, id), scenarioRequest.End);
         return scenarioRequest;
     }
 

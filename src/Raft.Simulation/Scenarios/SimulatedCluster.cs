@@ -57,9 +57,7 @@ public sealed partial class SimulatedCluster : IDisposable
         raft.check-quorum = off
         """;
 
-    private readonly SimulatedGroup _group;
     private readonly ScenarioNetwork _network;
-    private readonly ScenarioClient _client;
     private readonly TraceRecorder _recorder = new();
     private readonly Listener _halts;
     private readonly Dictionary<string, string> _halted = [];
@@ -85,37 +83,37 @@ public sealed partial class SimulatedCluster : IDisposable
             _recorder,
             [.. StandardChecks.Create().Where(check => check is not CampaignsNotEarly)],
             HasOldJournals: options.HasOldJournals));
-        _group = world.Groups[0];
-        foreach (var node in _group.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
+        Group = world.Groups[0];
+        foreach (var node in Group.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
         world.IsLoaded = false;
-        _client = new ScenarioClient(_group);
-        _network = new ScenarioNetwork(_group.Network);
-        _halts = new Listener(_group.System, "halts", message =>
+        Client = new ScenarioClient(Group);
+        _network = new ScenarioNetwork(Group.Network);
+        _halts = new Listener(Group.System, "halts", message =>
         {
             if (message is NodeHalted halted) _halted[halted.Node.Value] = halted.Reason;
         });
-        _group.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
+        Group.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
     }
 
     /// <summary>The virtual time since the start.</summary>
-    public TimeSpan Now => _group.Loop.Now;
+    public TimeSpan Now => Group.Loop.Now;
 
     /// <summary>Returns the names of all other nodes, in the form that verbs accept.</summary>
     /// <param name="nodes">The nodes, such as <c>n1</c>.</param>
-    public string Others(string nodes) => string.Join(' ', _group.Nodes.Except(Nodes(nodes)));
+    public string Others(string nodes) => string.Join(' ', Group.Nodes.Except(Nodes(nodes)));
 
     /// <summary>Ends the simulation. The cluster can't be used any more.</summary>
     public void Dispose()
     {
-        _group.System.EventStream.Unsubscribe(_halts);
-        _group.World.Dispose();
+        Group.System.EventStream.Unsubscribe(_halts);
+        Group.World.Dispose();
     }
 
     /// <summary>Lets virtual time pass, with heartbeats, election timeouts and restarts of failed nodes.</summary>
     /// <param name="time">The duration.</param>
     public void Run(TimeSpan time)
     {
-        _group.World.RunUntil(_group.Loop.Now + time);
+        Group.World.RunUntil(Group.Loop.Now + time);
         Settle();
     }
 
@@ -126,7 +124,7 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">The cluster does not settle.</exception>
     public void Settle()
     {
-        if (!_group.World.RunUntil(_group.Loop.Now + SettleTimeout, IsAtRest))
+        if (!Group.World.RunUntil(Group.Loop.Now + SettleTimeout, IsAtRest))
             throw Failed("the cluster is expected to settle", $"it has not within {SettleTimeout.TotalSeconds} s");
     }
 
@@ -168,9 +166,9 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">None of them leads by then.</exception>
     public string AwaitLeader(TimeSpan within, string? among = null)
     {
-        var nodes = among is null ? _group.Nodes : Nodes(among);
+        var nodes = among is null ? Group.Nodes : Nodes(among);
         SimulatedNode? Leader() => nodes.FirstOrDefault(n => n.View.State is { IsRunning: true, Role: RaftRole.Leader });
-        if (!_group.World.RunUntil(_group.Loop.Now + within, () => Leader() is not null))
+        if (!Group.World.RunUntil(Group.Loop.Now + within, () => Leader() is not null))
             throw Failed($"one of {string.Join(", ", nodes)} is expected to lead within {within.TotalSeconds} s", "none does");
         var name = Leader()!.Name;
         Settle();
@@ -179,11 +177,11 @@ public sealed partial class SimulatedCluster : IDisposable
 
     /// <summary>Returns the trace so far, for the space-time diagram.</summary>
     /// <param name="title">The title of the diagram.</param>
-    public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", _group, _group.Observer.Violation);
+    public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", Group, Group.Observer.Violation);
 
-    internal SimulatedGroup Group => _group;
+    internal SimulatedGroup Group { get; }
 
-    internal ScenarioClient Client => _client;
+    internal ScenarioClient Client { get; }
 
     /// <summary>Why a node last halted; null if it never did.</summary>
     internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
@@ -201,12 +199,12 @@ public sealed partial class SimulatedCluster : IDisposable
 
     private bool IsAtRest()
     {
-        if (_group.Loop.IsBusy || _group.Nodes.Any(n => !n.Disk.IsIdle)) return false;
+        if (Group.Loop.IsBusy || Group.Nodes.Any(n => !n.Disk.IsIdle)) return false;
         var machines = Everybody.ToArray();
-        return !machines.Any(one => machines.Any(other => _group.Network[one, other].UnderWay > 0));
+        return !machines.Any(one => machines.Any(other => Group.Network[one, other].UnderWay > 0));
     }
 
-    private IEnumerable<Machine> Everybody => _group.Machines.Append(_client);
+    private IEnumerable<Machine> Everybody => Group.Machines.Append(Client);
 
     private Machine[] Machines(string names) => [.. Names(names).Select(Machine)];
 

@@ -76,7 +76,9 @@ public sealed partial class DefinitionTests
     /// <summary>The state of every actor is where this function says.</summary>
     [Fact]
     public void The_group_of_an_actor_never_changes() => Assert.Equal(
-        (14, 10), (ActorKey.GroupOf(ActorKey.Of("Account", "ann"), 16), ActorKey.GroupOf(ActorKey.Of("Account", "bob"), 16)));
+        (14, 10),
+        (Slot.FirstOwnerOf(Slot.Of(ActorKey.Of("Account", "ann"), 16)),
+            Slot.FirstOwnerOf(Slot.Of(ActorKey.Of("Account", "bob"), 16))));
 
     private static void Rejects<TActor>(string why)
         where TActor : ReplicatedActor, new()

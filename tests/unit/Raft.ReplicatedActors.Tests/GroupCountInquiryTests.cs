@@ -66,7 +66,7 @@ public sealed class GroupCountInquiryTests : IDisposable
     {
         using var other = new FirstGroup { Groups = _first.Groups = 4 };
         var name = Enumerable.Range(0, 99).Select(i => $"{i}")
-            .First(one => ActorKey.GroupOf(ActorKey.Of(nameof(Account), one), 4) > 0);
+            .First(one => Slot.FirstOwnerOf(Slot.Of(ActorKey.Of(nameof(Account), one), 4)) > 0);
         using var meter = new CallMeter(_catalog, ["bank-0"], "n1", () => TimeSpan.Zero);
         var router = new Router(_catalog.Count, group => group == 0 ? _first : other, Routers.NoWait);
         _catalog.Count.Learn = new GroupCountInquiry(_catalog, _first, _ => Task.FromResult(false)).LearnAsync;

@@ -39,11 +39,14 @@ internal sealed record CatalogEntry(
 
     /// <summary>Whether the group is one of a set, such as the groups of the replicated actors.</summary>
     [JsonIgnore]
-    public bool IsOfSet => Kind.StartsWith("set ", StringComparison.Ordinal);
+    public bool IsOfSet => Kind.StartsWith(KindOfSet(""), StringComparison.Ordinal);
 
     /// <summary>The name under which the group's nodes run. No other group ever gets it.</summary>
     [JsonIgnore]
     public GroupId Id => new(IsOfProgram ? Name : $"{Name}.{Created}");
+
+    /// <summary>Returns the kind of the groups of a set.</summary>
+    public static string KindOfSet(string set) => $"set {set}";
 
     /// <summary>Whether a group can have this name.</summary>
     public static bool IsName(string name) => name.Length <= MaxName && NameRule.IsValid(name);

@@ -75,5 +75,5 @@ internal sealed class PlacementPlan
     }
 
     private static string KindOf(NamedGroup group) =>
-        group.Set is { } set ? PlacedSet.KindOf(set.Name) : PlacedProgram.KindOf(group.Id);
+        group.Set is { } set ? CatalogEntry.KindOfSet(set.Name) : PlacedProgram.KindOf(group.Id);
 }

@@ -26,7 +26,7 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
         {
             var count = 0;
             while (Groups.Routes.Find(NameOf(count)) is ({ IsOfProgram: true } or { IsFormed: true }) and var entry
-                && entry.Kind == KindOf(name))
+                && entry.Kind == Kind)
                 count++;
             return count;
         }
@@ -40,7 +40,7 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
         {
             var replicas = Groups.Routes.SettingsOf(Groups.Routes.Find(NameOf(0))).Replicas;
             if (Groups.Context.Seen is not { } seen) return new SetLoad(replicas, Bytes: 0, IsLopsided: false);
-            var leaders = seen.Entries.Where(entry => entry.Kind == KindOf(name)).Select(seen.LeaderOf)
+            var leaders = seen.Entries.Where(entry => entry.Kind == Kind).Select(seen.LeaderOf)
                 .OfType<(string Node, Planning.ReplicaReport Replica)>()
                 .Select(leader => (leader.Replica, seen.Reports[leader.Node].Facts));
             var load = SetLoad.Of(replicas, [.. leaders], seen.Reports.Values.Select(report => report.Facts));
@@ -50,12 +50,11 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
 
     public SetNote Note => NoteIn(Follower.Reader.Table);
 
+    private string Kind { get; } = CatalogEntry.KindOfSet(name);
+
     private PlacedGroups Groups => placed.Value;
 
     private CatalogFollower Follower => Groups.Context.Follower;
-
-    /// <summary>Returns the kind of the groups of a set; no other kind has a space.</summary>
-    public static string KindOf(string set) => $"set {set}";
 
     /// <summary>Returns the number in the name of one of the groups.</summary>
     public static int NumberOf(string group) => int.Parse(group.AsSpan(group.LastIndexOf('-') + 1), provider: null);
@@ -64,12 +63,12 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
 
     public RaftGroup ReplicaOf(int number) => Groups.Serve(NameOf(number))!.Group!;
 
-    public IRaftClient ClientOf(int number) => Groups.Routes.ClientOf(NameOf(number), KindOf(name));
+    public IRaftClient ClientOf(int number) => Groups.Routes.ClientOf(NameOf(number), Kind);
 
     public int GenerationOf(int number) => Groups.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0;
 
     public void DeliverFromEachReplica(Func<int, DeliverEffects> effectsOf) => Groups.Nodes.RunWithEach(
-        entry => entry.Kind == KindOf(name),
+        entry => entry.Kind == Kind,
         (entry, replica, stops) => replica.DeliverAsync(effectsOf(NumberOf(entry.Name)), stops));
 
     public Task WhenAsync(Func<bool> isMet, CancellationToken cancellationToken) => Follower.WhenAsync(isMet, cancellationToken);
@@ -93,7 +92,7 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
         {
             try
             {
-                await Groups.Administration.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
+                await Groups.Administration.CreateAsync(NameOf(number), Kind, cancellationToken).ConfigureAwait(false);
             }
             catch (NoAnswerException) when (Groups.Routes.Find(NameOf(number)) is { IsFormed: false } unformed)
             {

@@ -20,7 +20,6 @@ public sealed class ChangeLog
 
     private readonly long _maxBytes;
     private readonly int _maxBlockBytes;
-    private readonly OpenWatches _watches = new();
 
     /// <summary>The oldest block that is kept. All later ones follow it.</summary>
     private ChangeBlock _start = ChangeBlock.StartAfter(new ChangePosition(LogIndex.Zero));
@@ -55,7 +54,7 @@ public sealed class ChangeLog
     /// <summary>The newest entry whose changes can all be read.</summary>
     internal LogIndex Applied => new(Volatile.Read(ref _applied));
 
-    internal OpenWatches Watches => _watches;
+    internal OpenWatches Watches { get; } = new();
 
     /// <summary>How many watches ended because changes were gone.</summary>
     internal long GoneCount => Volatile.Read(ref _gone);
@@ -123,10 +122,10 @@ public sealed class ChangeLog
     }
 
     /// <summary>Wakes the watches that wait for a change, on another thread.</summary>
-    internal void Announce() => _watches.Announce();
+    internal void Announce() => Watches.Announce();
 
     /// <summary>Ends all watches, because the ActorSystem has terminated.</summary>
-    internal void End() => _watches.End();
+    internal void End() => Watches.End();
 
     internal ChangesGoneException GoneAfter(ChangePosition position)
     {

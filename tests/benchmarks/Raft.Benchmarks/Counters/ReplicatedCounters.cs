@@ -61,7 +61,7 @@ internal sealed class ReplicatedCounters : ICounters
     public async Task<bool> HasAsync(string name)
     {
         var groups = RaftGroups.Get(_host.Services.GetRequiredService<ActorSystem>());
-        var group = $"{Actors}-{ActorKey.GroupOf(ActorKey.Of(nameof(Counter), name), groups.Names.Count)}";
+        var group = $"{Actors}-{Slot.FirstOwnerOf(Slot.Of(ActorKey.Of(nameof(Counter), name), groups.Names.Count))}";
         var status = await groups.GetGroup(group).GetStatusAsync(StatusTimeout);
         return status.Role == RaftRole.Leader;
     }
