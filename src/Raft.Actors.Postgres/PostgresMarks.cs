@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Sql;
 using Raft.Actors.Storage;
 
@@ -45,6 +46,17 @@ internal sealed class PostgresMarks : IDisposable
     /// <summary>Records whether a SQLite journal in the data folder is out of date.</summary>
     public JournalMove Move { get; }
 
+    private bool HasSqlite => File.Exists(Path.Combine(_dataFolder, "journal.db"));
+
+    /// <summary>Refuses a journal that another data folder wrote last, unless it can continue this folder's.</summary>
+    public void RequireOwn(JournalOwner journal, string database)
+    {
+        if (HasSqlite && !Move.IsDone)
+            throw new RaftConfigurationException($"The journal of {_dataFolder} is in SQLite, and {database} already has a "
+                + $"journal {journal.Name} from another data folder. Keep the former settings, or move to an empty database.");
+        Clusters.RequireSame(journal, database);
+    }
+
     /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
     /// <param name="first">The journal of the first node that starts.</param>
     /// <param name="highest">The newest event of each journal that the folder's nodes have used.</param>
@@ -53,9 +65,8 @@ internal sealed class PostgresMarks : IDisposable
     {
         string[] known = [.. highest.Keys];
         var events = highest.Values.Sum();
-        var hasFile = File.Exists(Path.Combine(_dataFolder, "journal.db"));
-        if (hasFile) Move.Begin(isFirstStart: events == 0 && !_marks.Exist);
-        var hadFile = events == 0 && hasFile;
+        if (HasSqlite) Move.Begin(isFirstStart: events == 0 && !_marks.Exist);
+        var hadFile = events == 0 && HasSqlite;
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
             : ReachedMark.Short(events, _marks.Reached) ?? _byGroup.Short(highest);

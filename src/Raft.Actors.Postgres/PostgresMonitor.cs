@@ -205,7 +205,7 @@ internal sealed class PostgresMonitor : INodeJournal
                 using var session = new PostgresSession(connection);
                 if (Marks is not null && session.Newest(first).Writer != Writer
                     && NodeRows.Owners(connection, [first]) is [var owner])
-                    Marks.Clusters.RequireSame(owner, Database.Name);
+                    Marks.RequireOwn(owner, Database.Name);
                 Takeover.Begin(session, first);
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);

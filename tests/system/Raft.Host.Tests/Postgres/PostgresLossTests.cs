@@ -88,6 +88,20 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     [PostgresFact]
+    public async Task A_node_on_SQLite_is_refused_the_journal_of_a_namesake_and_keeps_its_own()
+    {
+        var database = await DatabaseAsync();
+        Run("rehearsal", database, appends: 3, cluster: "test");
+        OpenSqlite(wasThere: false).Dispose();
+
+        var refused = Assert.Throws<RaftConfigurationException>(() => Begin("n1", database));
+
+        Assert.Contains("move to an empty database", refused.Message, StringComparison.Ordinal);
+        using var kept = OpenSqlite(wasThere: true);
+        Assert.Null(kept.Loss());
+    }
+
+    [PostgresFact]
     public async Task A_node_that_an_earlier_release_moved_is_refused_its_SQLite_journal_unless_it_was_used_since()
     {
         OpenSqlite(wasThere: false).Dispose();
