@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -26,9 +27,8 @@ internal static class ForgottenData
             throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; {ToBeginEmpty}");
         if (!Directory.Exists(data) || Directory.Exists(own)) return;
         if (HasJournal(data))
-            throw new RaftConfigurationException(
-                $"{data} has a journal, but Raft:Data must have a folder for each node. Move its files to "
-                + $"{own}, and keep the node's id.");
+            throw new RaftConfigurationException($"{data} has a journal, but Raft:Data must have a folder for each node. "
+                + $"Move its files to {own}, and keep the node's id.");
         if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasJournal) is { } other)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
@@ -62,10 +62,23 @@ internal static class ForgottenData
             || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: var hosted })
             return null;
         var names = new JournalNames(folder, JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
-        var clusters = hosted.Groups
-            .Select(group => RaftConfig.ForGroup(system.Settings.Config, group.Id).GetString("raft.journal-cluster") ?? "");
+        var config = system.Settings.Config.WithFallback(RaftConfig.Reference);
+        var clusters = hosted.Groups.Select(group => RaftConfig.ForGroup(config, group.Id).GetString("raft.journal-cluster", ""));
         return names.WhyOverlooked(clusters, "Raft:JournalCluster", log.Doubtful)
+            ?? WhyPlacementIsNeeded(config, names.Groups, hosted, log)
             ?? WhyGroupsAreLacking(folder, names.Groups, hosted, actors, log);
+    }
+
+    /// <summary>Only placement runs the groups of a split. A program that creates groups may have chosen such a name.</summary>
+    private static string? WhyPlacementIsNeeded(Config config, string[] stored, RaftSetup hosted, ILogger log)
+    {
+        var unplaced = hosted.Groups.Where(group => group.Set is not null && !RaftConfig.IsPlaced(config, group.Id));
+        var split = stored.Except(hosted.Groups.Select(group => group.Id.Value))
+            .FirstOrDefault(name => Stem(name, '.') is not null && unplaced.Any(group => IsOfSet(name, group.Set!.Name)));
+        if (split is null || !stored.Contains(RaftGroups.SystemGroup)) return null;
+        if (hosted.Kinds is null) return $"This node has the group {split} from a split. Set Raft:Placement to true again.";
+        log.Doubtful($"If the group {split} is from a split, its actors don't answer until Raft:Placement is true again.");
+        return null;
     }
 
     private static string? WhyGroupsAreLacking(string folder, string[] stored, RaftSetup hosted, string? actors, ILogger log)

@@ -86,6 +86,23 @@ public sealed class GroupNamesTests : IDisposable
         await using var service = await Service.StartAsync(Build(Configure));
 
         Assert.Contains("The data of wrong-0 is unused", Logged, StringComparison.Ordinal);
+        Assert.Contains("If the group actors-1.14 is from a split", Logged, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_with_the_group_of_a_split_is_refused_without_placement()
+    {
+        static void Configure(RaftBuilder raft) => raft.AddActors(actors => actors.Add<Counter>());
+        static void WithSplit(RaftBuilder raft) => Configure(raft.AddStateMachine<KeyValueStore>("actors-1.14"));
+        await using (var first = await Service.StartAsync(_root, WithSplit, "Placement=true"))
+        {
+            var split = new KeyValueClient(first.Get<RaftGroups>().GetClient("actors-1.14"));
+            await split.PutAsync("a", new byte[1], WriteCondition.None);
+        }
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(_root, Configure));
+
+        Assert.Contains("Set Raft:Placement to true again.", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
