@@ -15,16 +15,13 @@ internal static class HealthResponse
     /// <param name="context">The request.</param>
     /// <param name="report">The results.</param>
     /// <param name="good">The status of a healthy process, such as <c>ready</c>.</param>
-    public static Task WriteAsync(HttpContext context, HealthReport report, string good)
+    public static Task WriteAsync(HttpContext context, HealthReport report, string good) => report.Status switch
     {
-        return report.Status switch
-        {
-            HealthStatus.Healthy => RaftJson.Answer(new HealthAnswer(good)).ExecuteAsync(context),
-            HealthStatus.Degraded => RaftJson.Answer(new HealthAnswer(good, Reasons(report))).ExecuteAsync(context),
-            _ => KnownProblems.WriteAsync(
-                context, KnownProblems.Problem(StatusCodes.Status503ServiceUnavailable, $"Not {good}", Reasons(report))),
-        };
-    }
+        HealthStatus.Healthy => RaftJson.Answer(new HealthAnswer(good)).ExecuteAsync(context),
+        HealthStatus.Degraded => RaftJson.Answer(new HealthAnswer(good, Reasons(report))).ExecuteAsync(context),
+        _ => KnownProblems.WriteAsync(
+            context, KnownProblems.Problem(StatusCodes.Status503ServiceUnavailable, $"Not {good}", Reasons(report))),
+    };
 
     /// <summary>The descriptions of the checks with the worst result.</summary>
     private static string Reasons(HealthReport report)

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
+using static Raft.Actors.AspNetCore.Http.QueryParameters;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -99,7 +100,4 @@ internal static partial class KeyPath
 
     private static RequestProblemException NotUtf8(string what) =>
         Bad(what, $"The {what} is not valid UTF-8. Percent-encode its UTF-8 bytes.");
-
-    private static RequestProblemException Bad(string what, string detail) =>
-        RequestProblemException.BadRequest($"Invalid {what}", detail);
 }

@@ -128,6 +128,6 @@ internal static class QueryParameters
     public static string? CursorAfter(string? key) =>
         key is null ? null : Base64Url.EncodeToString(Encoding.UTF8.GetBytes(key));
 
-    private static RequestProblemException Bad(string name, string detail) =>
+    public static RequestProblemException Bad(string name, string detail) =>
         RequestProblemException.BadRequest($"Invalid {name}", detail);
 }

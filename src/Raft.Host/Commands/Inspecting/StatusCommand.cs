@@ -11,14 +11,10 @@ namespace Raft.Host.Commands.Inspecting;
 internal static class StatusCommand
 {
     /// <summary>Creates the command.</summary>
-    public static Command Create()
-    {
-        var command = new ClientCommand(
-            "status",
-            "Show a node and its view of the cluster: roles, terms and log positions.",
-            "the response of /api/status, with that of /api/cluster as the property 'cluster',");
-        return command.WithGroupOption().Does(RunAsync);
-    }
+    public static Command Create() => new ClientCommand(
+        "status",
+        "Show a node and its view of the cluster: roles, terms and log positions.",
+        "the response of /api/status, with that of /api/cluster as the property 'cluster',").WithGroupOption().Does(RunAsync);
 
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)
     {

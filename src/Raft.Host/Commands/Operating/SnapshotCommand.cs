@@ -9,14 +9,10 @@ namespace Raft.Host.Commands.Operating;
 internal static class SnapshotCommand
 {
     /// <summary>Creates the command.</summary>
-    public static ClientCommand Create()
-    {
-        var command = new ClientCommand(
-            "snapshot",
-            "Make a node take a snapshot of its state and drop the log entries that the snapshot replaces.",
-            "the response of /api/snapshot");
-        return command.WithGroupOption().Does(RunAsync);
-    }
+    public static ClientCommand Create() => new ClientCommand(
+        "snapshot",
+        "Make a node take a snapshot of its state and drop the log entries that the snapshot replaces.",
+        "the response of /api/snapshot").WithGroupOption().Does(RunAsync);
 
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)
     {

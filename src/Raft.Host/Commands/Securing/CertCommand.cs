@@ -134,8 +134,7 @@ internal sealed class CertCommand(Variables variables)
     private Command Does(Command command, Func<CertificateFolder, ParseResult, string> action) =>
         Does(command, (folder, parsed, _) => parsed.InvocationConfiguration.Output.WriteLineAsync(action(folder, parsed)));
 
-    private Command Does(Command command, Func<CertificateFolder, ParseResult, CancellationToken, Task> action)
-    {
+    private Command Does(Command command, Func<CertificateFolder, ParseResult, CancellationToken, Task> action) =>
         command.SetReportingAction(async (parsed, cancellationToken) =>
         {
             var folder = parsed.GetRequiredValue(_folder);
@@ -149,6 +148,4 @@ internal sealed class CertCommand(Variables variables)
                 throw new CommandFailedException($"The folder '{folder}' can't be used. {e.Message}");
             }
         });
-        return command;
-    }
 }

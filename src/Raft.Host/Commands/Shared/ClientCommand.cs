@@ -23,10 +23,8 @@ internal sealed class ClientCommand : Command
     public ClientCommand(string name, string description, string json)
         : base(name, description)
     {
-        _node = NodeOption.Once();
-        _json = new Option<bool>("--json") { Description = $"Print {json} as JSON." };
-        Options.Add(_node);
-        Options.Add(_json);
+        Options.Add(_node = NodeOption.Once());
+        Options.Add(_json = new Option<bool>("--json") { Description = $"Print {json} as JSON." });
     }
 
     private ClientCommand(ClientCommand parent, string name, string description)
@@ -57,22 +55,16 @@ internal sealed class ClientCommand : Command
     public ClientCommand Does(Func<ClientCall, CancellationToken, Task> action, string? ifNoRoute = null) =>
         Does(async (call, token) =>
         {
-            await OnRouteAsync(action(call, token), ifNoRoute).ConfigureAwait(false);
-            return ExitCode.Done;
+            try
+            {
+                await action(call, token).ConfigureAwait(false);
+                return ExitCode.Done;
+            }
+            catch (CommandFailedException e) when (e.IsUnknownPath && ifNoRoute is not null)
+            {
+                throw new CommandFailedException(ifNoRoute);
+            }
         });
-
-    /// <summary>Waits for requests, and fails with a sentence if the server lacks their part of the API.</summary>
-    private static async Task OnRouteAsync(Task requests, string? ifNoRoute)
-    {
-        try
-        {
-            await requests.ConfigureAwait(false);
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath && ifNoRoute is not null)
-        {
-            throw new CommandFailedException(ifNoRoute);
-        }
-    }
 
     /// <summary>Sets the action of the command, which returns the exit code.</summary>
     public ClientCommand Does(Func<ClientCall, CancellationToken, Task<int>> action) =>
