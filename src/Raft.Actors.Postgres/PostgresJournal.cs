@@ -138,7 +138,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
     {
         string[] journals = [.. rows.Select(row => row.PersistenceId).Distinct()];
         foreach (var persistenceId in journals.Where(id => !_monitor.IsNode(id))) _monitor.Join(persistenceId);
-        foreach (var row in rows) _monitor.Marks?.Move.BeforeWrite(row);
+        foreach (var row in rows) _monitor.Marks?.BeforeWrite(row);
         Use(session =>
         {
             foreach (var persistenceId in journals) Lock(session, persistenceId);

@@ -37,9 +37,6 @@ internal sealed class PostgresMarks : IDisposable
     /// <summary>Tells the groups of a loss.</summary>
     public GroupLosses Losses { get; }
 
-    /// <inheritdoc cref="JournalMarks.Loss"/>
-    public string? Loss => _marks.Loss;
-
     /// <inheritdoc cref="JournalMarks.Groups"/>
     public IReadOnlySet<string> Groups => _marks.Groups;
 
@@ -65,7 +62,7 @@ internal sealed class PostgresMarks : IDisposable
     {
         string[] known = [.. highest.Keys];
         var events = highest.Values.Sum();
-        if (HasSqlite) Move.Begin(isFirstStart: events == 0 && !_marks.Exist);
+        if (HasSqlite) Move.Begin(_marks, isFirstStart: events == 0 && !_marks.Exist);
         var hadFile = events == 0 && HasSqlite;
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
@@ -78,6 +75,9 @@ internal sealed class PostgresMarks : IDisposable
         _marks.WriteReached(events);
         _byGroup.Write(highest);
     }
+
+    /// <inheritdoc cref="JournalMove.BeforeWrite"/>
+    public void BeforeWrite(JournalRow row) => Move.BeforeWrite(row, _marks, Losses);
 
     /// <summary>The mark only rises: a database that was replaced by an older one meanwhile must not lower it.</summary>
     /// <param name="highest">The newest event of each of the <see cref="Groups"/>.</param>

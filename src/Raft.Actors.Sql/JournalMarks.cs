@@ -15,6 +15,7 @@ internal sealed class JournalMarks : IDisposable
     private const string Ended = "ended in order";
     private const string Lost = "lost: ";
     private const string Untold = "untold: ";
+    private const string Returnable = "may return";
 
     private readonly string _folder;
     private readonly ReachedMark _reached;
@@ -29,6 +30,7 @@ internal sealed class JournalMarks : IDisposable
 
         // A damaged file does not prove a clean shutdown.
         EndedAbruptly = lines is not (null or [Ended, ..]);
+        MayReturn = MayReturnIn(folder);
         Loss = After(Lost).FirstOrDefault();
         UntoldGroups = After(Untold).ToHashSet();
         _reached = new ReachedMark(folder);
@@ -45,6 +47,9 @@ internal sealed class JournalMarks : IDisposable
 
     /// <summary>Whether the node was not shut down cleanly: it was killed, or the power failed.</summary>
     public bool EndedAbruptly { get; }
+
+    /// <summary>Whether a <see cref="JournalMove"/> is unfinished. Release 0.4, which can't record its end, drops this.</summary>
+    public bool MayReturn { get; set; }
 
     /// <summary>What the journal lost, until every group has written an event after the loss; null for nothing.</summary>
     public string? Loss { get; private set; }
@@ -66,6 +71,9 @@ internal sealed class JournalMarks : IDisposable
     /// <summary>Reads only the <see cref="Groups"/>.</summary>
     public static HashSet<string> GroupsIn(string folder) =>
         [.. (Lines(Path.Combine(folder, GroupsFile)) ?? []).Where(line => line.Length > 0 && !line.Any(char.IsControl))];
+
+    /// <summary>Reads only <see cref="MayReturn"/>.</summary>
+    public static bool MayReturnIn(string folder) => Lines(Path.Combine(folder, StateFile)) is [.., Returnable];
 
     /// <summary>Returns when a node last began or ended to use the journal of a folder; a time long past if none did.</summary>
     public static DateTime LastUseOf(string folder) => File.GetLastWriteTimeUtc(Path.Combine(folder, StateFile));
@@ -104,6 +112,7 @@ internal sealed class JournalMarks : IDisposable
     private void Write(string state, string? loss, HashSet<string> untold)
     {
         string[] lines = loss is null ? [state] : [state, Lost + loss, .. untold.Select(group => Untold + group)];
+        if (MayReturn) lines = [.. lines, Returnable];
         FileSync.Replace(Path.Combine(_folder, StateFile), string.Concat(lines.Select(line => line + "\n")));
         (Exist, Loss, UntoldGroups) = (true, loss, untold);
     }

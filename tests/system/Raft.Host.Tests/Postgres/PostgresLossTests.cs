@@ -107,6 +107,7 @@ public sealed class PostgresLossTests : IDisposable
         OpenSqlite(wasThere: false).Dispose();
         Run("n1", await DatabaseAsync(), appends: 3);
         File.Delete(_root.File("n1/journal-move"));
+        File.WriteAllText(_root.File("n1/postgres/journal-state"), "ended in order\n");
 
         Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
 
@@ -338,7 +339,7 @@ public sealed class PostgresLossTests : IDisposable
         {
             var row = new JournalRow(Id, highest + i, Created: 1, [1], Tags: "", Manifest: "", SerializerId: 4);
             if (cluster is not null) row = Forming(cluster, row.SequenceNr);
-            keeper.Marks!.Move.BeforeWrite(row);
+            keeper.Marks!.BeforeWrite(row);
             session.Insert([row], keeper.Writer);
             keeper.OnWritten(Id, row.SequenceNr);
         }

@@ -1,4 +1,5 @@
 using Raft.Actors.Events;
+using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
@@ -9,19 +10,24 @@ namespace Raft.Host.Tests.Storage;
 
 public sealed class JournalMoveTests : IDisposable
 {
-    private readonly TempFolder _folder = new();
+    private const string Journal = "raft/default/n1";
 
-    private JournalMove Move => new(_folder.Path);
+    private readonly TempFolder _folder = new();
+    private long _events;
+
+    public JournalMoveTests()
+    {
+        OpenSqlite().Dispose();
+        File.SetLastWriteTimeUtc(_folder.File("journal-state"), DateTime.UnixEpoch);
+    }
 
     public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_replica_that_awaits_readmission_in_PostgreSQL_may_return_to_SQLite()
     {
-        OpenSqlite().Dispose();
-        Move.Begin(isFirstStart: true);
-        Write(typeof(JournalBegun), typeof(ReadmissionSought), typeof(TermStarted), typeof(EntriesAppended));
-        Move.Begin(isFirstStart: false);
+        RunOnPostgres(typeof(JournalBegun), typeof(ReadmissionSought));
+        RunOnPostgres(typeof(TermStarted), typeof(EntriesAppended));
 
         using var returned = OpenSqlite();
 
@@ -34,29 +40,85 @@ public sealed class JournalMoveTests : IDisposable
     [InlineData(typeof(ClusterRecovered))]
     public void A_member_in_PostgreSQL_is_refused_its_SQLite_journal_even_without_the_marks_of_the_database(Type membership)
     {
-        OpenSqlite().Dispose();
-        Move.Begin(isFirstStart: true);
-        Write(membership);
-        Move.Begin(isFirstStart: true);
+        RunOnPostgres(membership);
+        Directory.Delete(_folder.File("postgres"), recursive: true);
+        _events = 0;
+        RunOnPostgres();
 
-        var refused = Assert.Throws<UnusableJournalException>(OpenSqlite);
-
-        Assert.Contains("is in PostgreSQL", refused.Message, StringComparison.Ordinal);
+        AssertSqliteIsRefused();
     }
 
     [Fact]
     public void A_move_that_an_earlier_release_began_counts_as_done()
     {
-        Move.Begin(isFirstStart: false);
+        RunEarlierReleaseOnPostgres();
+        RunOnPostgres();
+        CopyResetsTheTimes();
 
-        Assert.Throws<UnusableJournalException>(OpenSqlite);
+        AssertSqliteIsRefused();
+    }
+
+    [Fact]
+    public void A_move_that_an_earlier_release_continued_counts_as_done()
+    {
+        RunOnPostgres(typeof(JournalBegun));
+        RunEarlierReleaseOnPostgres();
+
+        AssertSqliteIsRefused();
+    }
+
+    [Fact]
+    public void The_next_start_on_PostgreSQL_records_that_an_earlier_release_continued_the_move()
+    {
+        RunOnPostgres(typeof(JournalBegun));
+        RunEarlierReleaseOnPostgres();
+        RunOnPostgres();
+        CopyResetsTheTimes();
+
+        AssertSqliteIsRefused();
+    }
+
+    [Fact]
+    public void A_member_in_PostgreSQL_begins_no_SQLite_journal_after_its_old_files_were_cleared_away()
+    {
+        RunOnPostgres(typeof(Readmitted));
+        foreach (var file in Directory.GetFiles(_folder.Path)) File.Delete(file);
+
+        AssertSqliteIsRefused();
+    }
+
+    [Fact]
+    public void A_move_is_also_finished_if_the_SQLite_file_was_deleted_halfway()
+    {
+        RunOnPostgres(typeof(JournalBegun));
+        File.Delete(_folder.File("journal.db"));
+        RunOnPostgres(typeof(Readmitted));
+
+        AssertSqliteIsRefused();
     }
 
     private INodeJournal OpenSqlite() => ProgramJournals.Sqlite.Open(_folder.Path, new NodeId("n1"), wasThere: false);
 
-    private void Write(params Type[] events)
+    private void AssertSqliteIsRefused() => Assert.Contains(
+        "is in PostgreSQL", Assert.Throws<UnusableJournalException>(OpenSqlite).Message, StringComparison.Ordinal);
+
+    private void RunOnPostgres(params Type[] events)
     {
+        using var marks = new PostgresMarks(_folder.Path);
+        marks.Begin(Journal, new Dictionary<string, long> { [Journal] = _events });
         foreach (var manifest in RaftCodec.ManifestsOf(events))
-            Move.BeforeWrite(new JournalRow("raft/default/n1", 1, Created: 1, [], Tags: "", manifest, RaftSerializer.Id));
+            marks.BeforeWrite(new JournalRow(Journal, ++_events, Created: 1, [], Tags: "", manifest, RaftSerializer.Id));
     }
+
+    /// <summary>Release 0.4 replaces these two files, and knows nothing of a move.</summary>
+    private void RunEarlierReleaseOnPostgres()
+    {
+        Directory.CreateDirectory(_folder.File("postgres"));
+        File.WriteAllText(_folder.File("postgres/journal-state"), "running\n");
+        File.WriteAllText(_folder.File("postgres/journal-groups"), $"{Journal}\n");
+        _events++;
+    }
+
+    private void CopyResetsTheTimes() =>
+        File.SetLastWriteTimeUtc(_folder.File("postgres/journal-state"), DateTime.UnixEpoch.AddDays(-1));
 }
