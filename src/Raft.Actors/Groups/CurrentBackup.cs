@@ -14,7 +14,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
     private const string WayOut =
         "Ask another node or try again; a stale backup (raft backup --stale, or OpenBackupAsync) takes the state as it is.";
 
-    /// <summary>How often a node is asked whether it leads, or has caught up.</summary>
+    /// <summary>How often a node is asked whether it has caught up.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc cref="RaftGroupExtensions.OpenCurrentBackupAsync"/>
@@ -33,24 +33,21 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
 
     private async Task<LogIndex> ConfirmedIndexAsync(NodeStatus source, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(answerTimeout);
-        while (true)
+        try
         {
-            try
-            {
-                var leader = await group.GetMembersAsync(answerTimeout, cancellationToken).ConfigureAwait(false);
-                if (leader.ClusterId != source.ClusterId)
-                    throw Refused($"{source.NodeId} is of cluster {source.ClusterId}, and the leader of {leader.ClusterId}.");
-                return await group.Inspection.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
-            }
-            catch (RaftGroupException e) when (e is NoAnswerException or NodeDownException)
-            {
-                // An election may be under way.
-                if (timeout.IsCancellationRequested)
-                    throw Refused($"No leader confirms that the state of {source.NodeId} is current. {e.Message}");
-            }
+            return await LeaderSearch.RepeatAsync(ConfirmAsync, answerTimeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RaftGroupException e) when (e is NoAnswerException or NodeDownException)
+        {
+            throw Refused($"No leader confirms that the state of {source.NodeId} is current. {e.Message}");
+        }
 
-            await Pause.ForAsync(Interval, cancellationToken).ConfigureAwait(false);
+        async Task<LogIndex> ConfirmAsync(TimeSpan wait)
+        {
+            var leader = await group.GetMembersAsync(wait, cancellationToken).ConfigureAwait(false);
+            if (leader.ClusterId != source.ClusterId)
+                throw Refused($"{source.NodeId} is of cluster {source.ClusterId}, and the leader of {leader.ClusterId}.");
+            return await group.Inspection.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
         }
     }
 

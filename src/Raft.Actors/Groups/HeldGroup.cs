@@ -4,7 +4,7 @@ namespace Raft.Actors.Groups;
 
 /// <summary>Reaches the leader of a group from this process, for one hold.</summary>
 /// <param name="served">The group.</param>
-/// <param name="timeout">The time to wait for each answer.</param>
+/// <param name="timeout">The time to wait for a leader, and for each answer.</param>
 internal sealed class HeldGroup(ServedGroup served, TimeSpan timeout) : IHeldGroup
 {
     private readonly IRaftGroup _group = served.Require();
@@ -18,7 +18,8 @@ internal sealed class HeldGroup(ServedGroup served, TimeSpan timeout) : IHeldGro
     {
         try
         {
-            _leader = await _group.GetMembersAsync(timeout, cancellationToken).ConfigureAwait(false);
+            Task<NodeStatus> AskAsync(TimeSpan wait) => _group.GetMembersAsync(wait, cancellationToken);
+            _leader = await LeaderSearch.RepeatAsync(AskAsync, timeout, cancellationToken).ConfigureAwait(false);
             return (_leader.NodeId, _leader.Term);
         }
         catch (NoAnswerException e)

@@ -87,21 +87,11 @@ internal sealed class GroupAdministration(PlacedGroups groups, PlacedProgram pro
     }
 
     /// <summary>Repeats a step for the time that a client waits, a blank replica listens, and the planner needs.</summary>
-    private async Task<T> RepeatAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
+    private Task<T> RepeatAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
     {
-        var (process, settings) = (Context.Process, Context.Settings);
-        var deadline = process.Now + settings.Client.RequestTimeout + settings.BootstrapDelay
+        var settings = Context.Settings;
+        var timeout = settings.Client.RequestTimeout + settings.BootstrapDelay
             + (settings.IsPlacementOn ? settings.Client.RequestTimeout + (4 * settings.PlacementInterval) : TimeSpan.Zero);
-        while (true)
-        {
-            try
-            {
-                return await step().ConfigureAwait(false);
-            }
-            catch (NoAnswerException) when (process.Now < deadline)
-            {
-                await Pause.ForAsync(settings.HeartbeatInterval, cancellationToken).ConfigureAwait(false);
-            }
-        }
+        return LeaderSearch.RepeatAsync(_ => step(), timeout, cancellationToken);
     }
 }
