@@ -67,7 +67,9 @@ public sealed class MemoryTests
                 }
             }
 
-            Assert.Contains("Out of memory", node.Output, StringComparison.Ordinal);
+            Assert.True(
+                node.Output.Contains("Out of memory", StringComparison.Ordinal),
+                $"After {acknowledged} writes the node {(ended.IsCompleted ? "has ended" : "runs")}:\n{node.Output}");
         }
 
         Assert.True(acknowledged > 0);
