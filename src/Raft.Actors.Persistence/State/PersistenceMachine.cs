@@ -31,7 +31,7 @@ internal sealed class PersistenceMachine : ICapturingStateMachine, ISizedStateMa
         operation => operation is { DeleteEvents: null, DeleteSnapshots: null, Open: 0 });
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
-        Store.Apply(context, Store.TryParse(Command.Parser, command.Span) ?? new Command()).ToByteArray();
+        Store.Apply(context, Command.Parser.ParseOrNull(command.Span) ?? new Command()).ToByteArray();
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
         Store.Answer(Request.Parser.ParseFrom(query.Span)).ToByteArray();

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Google.Protobuf;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.Storage;
 using Raft.Actors.StateMachines;
@@ -75,20 +74,6 @@ internal sealed class Store
         }
     }
 
-    /// <summary>Returns null for bytes that are not such a message.</summary>
-    public static T? TryParse<T>(MessageParser<T> parser, ReadOnlySpan<byte> bytes)
-        where T : class, IMessage<T>
-    {
-        try
-        {
-            return parser.ParseFrom(bytes);
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
-
     private void Restore(Header header)
     {
         (_groups, _index) = (header.Groups, header.Index);
@@ -120,7 +105,7 @@ internal sealed class Store
     {
         if (upload.Parts > 2 * Limits.AtomicWrite / Limits.Part) return new Result();
         if (!_uploads.IsComplete(upload)) return new Result { Outcome = Outcome.PartsMissing };
-        var append = TryParse(Protocol.Append.Parser, _uploads.Read(upload));
+        var append = Protocol.Append.Parser.ParseOrNull(_uploads.Read(upload));
         _uploads.Delete(upload.Id);
         return append is null ? new Result() : Append(append);
     }

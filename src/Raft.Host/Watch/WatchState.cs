@@ -23,9 +23,6 @@ internal sealed record WatchState(
     /// <summary>The initial state, which knows nothing.</summary>
     public static WatchState Empty { get; } = new([], [], [], "", "connecting");
 
-    /// <summary>Whether a node has described the cluster and events arrive.</summary>
-    public bool IsKnown => Nodes.Count > 0 && Trouble is null;
-
     /// <summary>The leader of the newest term, as nodes report themselves; null if no node claims to lead.</summary>
     public StatusAnswer? Leader => Nodes.Select(n => n.Status).OfType<StatusAnswer>()
         .Where(s => s.Role == "leader").MaxBy(s => s.Term);

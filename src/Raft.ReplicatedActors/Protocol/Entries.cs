@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 
 namespace Raft.ReplicatedActors.Protocol;
 
@@ -9,20 +10,20 @@ namespace Raft.ReplicatedActors.Protocol;
 internal static class Entries
 {
     /// <summary>Returns a command; null if the bytes are none.</summary>
-    public static ActorCommand? ParseCommand(ReadOnlyMemory<byte> bytes) => Parse(ActorCommand.Parser, bytes);
+    public static ActorCommand? ParseCommand(ReadOnlyMemory<byte> bytes) => ActorCommand.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns a query; null if the bytes are none.</summary>
-    public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => Parse(ActorQuery.Parser, bytes);
+    public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => ActorQuery.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns what moves with slots; null if the bytes are none.</summary>
-    public static HandoffData? ParseHandoff(ReadOnlyMemory<byte> bytes) => Parse(HandoffData.Parser, bytes);
+    public static HandoffData? ParseHandoff(ReadOnlyMemory<byte> bytes) => HandoffData.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns an effect; null if the bytes are none.</summary>
-    public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => Parse(ActorEffect.Parser, bytes);
+    public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => ActorEffect.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns what came beside a command; null if nothing did.</summary>
     public static CommandMetadata? ParseMetadata(ReadOnlyMemory<byte> bytes) =>
-        bytes.IsEmpty ? null : Parse(CommandMetadata.Parser, bytes);
+        bytes.IsEmpty ? null : CommandMetadata.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Sends a query to a group, and reads the answer.</summary>
     public static async Task<T> AskAsync<T>(
@@ -36,18 +37,5 @@ internal static class Entries
         var whole = new ArrayBufferWriter<byte>(Math.Max(1, parts.Sum(part => part.Length)));
         foreach (var part in parts) whole.Write(part.Span);
         return whole.WrittenMemory;
-    }
-
-    private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
-        where T : class, IMessage<T>
-    {
-        try
-        {
-            return parser.ParseFrom(bytes.Span);
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
     }
 }

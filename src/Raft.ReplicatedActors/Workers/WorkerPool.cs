@@ -36,13 +36,7 @@ internal sealed class WorkerPool
     public bool IsExhausted => _isExhausted;
 
     /// <summary>The number of threads.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock) return _all.Count;
-        }
-    }
+    public int Count => _all.Count;
 
     public void Enqueue(IWork work)
     {

@@ -116,7 +116,7 @@ public sealed class WatchTests
         await foreach (var state in stream.FollowAsync(CancellationToken.None))
         {
             seen.Add(state);
-            if (state.IsKnown) break;
+            if (state is { Nodes.Count: > 0, Trouble: null }) break;
         }
 
         Assert.Contains("Is it a raft node?", seen[0].Trouble, StringComparison.Ordinal);

@@ -16,7 +16,7 @@ internal static class KeyValueDescription
     /// bytes)</c>. The key is included unchanged, with any control characters.</returns>
     public static string Of(ReadOnlyMemory<byte> command)
     {
-        var parsed = Parse(command);
+        var parsed = Command.Parser.ParseOrNull(command.Span);
         return parsed?.OperationCase switch
         {
             Command.OperationOneofCase.Put => Of(parsed.Put),
@@ -49,7 +49,7 @@ internal static class KeyValueDescription
     public static ReadOnlyMemory<byte>? ValueOf(ReadOnlyMemory<byte> command) =>
         WritesOf(command) is [var only] ? only.Value?.Memory : null;
 
-    private static Write[] WritesOf(ReadOnlyMemory<byte> command) => Parse(command) switch
+    private static Write[] WritesOf(ReadOnlyMemory<byte> command) => Command.Parser.ParseOrNull(command.Span) switch
     {
         { Put: { } put } => [new(put.Key, put.Value)],
         { Delete: { } delete } => [new(delete.Key, Value: null)],
@@ -115,9 +115,6 @@ internal static class KeyValueDescription
     private static string Seconds(long milliseconds) => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000.0} s");
 
     private static string Bytes(int count) => count == 1 ? "1 byte" : $"{count} bytes";
-
-    private static Command? Parse(ReadOnlyMemory<byte> command) =>
-        KeyValueStore.TryParse(Command.Parser, command, out var parsed) ? parsed : null;
 
     /// <param name="Key">Null for all keys with a prefix.</param>
     /// <param name="Value">Null for a deletion.</param>

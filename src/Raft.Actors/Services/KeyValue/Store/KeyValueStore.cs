@@ -92,7 +92,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
 
     /// <inheritdoc/>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) =>
-        !TryParse(Command.Parser, command, out var parsed) || parsed.OperationCase switch
+        Command.Parser.ParseOrNull(command.Span) is not { } parsed || parsed.OperationCase switch
         {
             Operation.Delete or Operation.RenewLease or Operation.RevokeLease or Operation.TimeRecord => false,
             Operation.Txn => TransactionRules.Puts(parsed.Txn),
@@ -106,8 +106,9 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        context.IsUnreadable = !TryParse(Command.Parser, command, out var parsed);
-        if (context.IsUnreadable) return Result(WriteOutcome.Invalid, 0);
+        var parsed = Command.Parser.ParseOrNull(command.Span);
+        context.IsUnreadable = parsed is null;
+        if (parsed is null) return Result(WriteOutcome.Invalid, 0);
         Raise(parsed.Version);
         var result = parsed.OperationCase switch
         {
@@ -169,8 +170,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// Only the overwriting of a key is weighed, so that a full store can still be changed, and shrunk that way.
     /// </summary>
     private long GrowthOf(ReadOnlyMemory<byte> command) =>
-        TryParse(Command.Parser, command, out var parsed) && parsed.Put is { } put
-            && _keys.Find(put.Key) is { Exists: true } former
+        Command.Parser.ParseOrNull(command.Span)?.Put is { } put && _keys.Find(put.Key) is { Exists: true } former
             ? put.Value.Length - former.Bytes.Length
             : command.Length + 1;
 
@@ -200,7 +200,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
             : StoreVersions.WishOf(command);
 
     private static bool GrantsLease(ReadOnlyMemory<byte> command) =>
-        TryParse(Command.Parser, command, out var parsed) && parsed.HasGrantLease;
+        Command.Parser.ParseOrNull(command.Span) is { HasGrantLease: true };
 
     private StoreLeaderTasks Lead(ILeaderTerm term) => _leaderTasks = new StoreLeaderTasks(
         new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term), onEnded: () => _leaderTasks = null);
@@ -209,9 +209,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     private static bool MayWait(ReadOnlySpan<byte> query) => StoreVersions.FirstField(query) == KeyQuery.WaitFieldNumber;
 
     private static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
-        TryParse(KeyQuery.Parser, query, out var parsed)
-            ? parsed
-            : throw new FormatException("The bytes are not a query of the key-value store.");
+        KeyQuery.Parser.ParseOrNull(query.Span) ?? throw new FormatException("The bytes are not a query of the key-value store.");
 
     /// <summary>Applies the mark of a command.</summary>
     private void Raise(int version)
@@ -317,19 +315,4 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
 
     internal static byte[] Result(WriteOutcome outcome, long revision) =>
         new WriteResult { Outcome = (int)outcome, Revision = revision }.ToByteArray();
-
-    internal static bool TryParse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes, out T message)
-        where T : IMessage<T>
-    {
-        try
-        {
-            message = parser.ParseFrom(bytes.Span);
-            return true;
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            message = default!;
-            return false;
-        }
-    }
 }

@@ -33,7 +33,7 @@ internal static class StoreVersions
         if (rest.IsEmpty && field < Command.TxnFieldNumber) return default;
         var isAlone = rest.IsEmpty || (FirstField(rest) == Command.ScopeFieldNumber && LengthOfFirstField(rest) == rest.Length);
         if (isAlone && field is >= Command.TxnFieldNumber and <= Command.ProclaimFieldNumber) return Coordination;
-        if (!KeyValueStore.TryParse(Command.Parser, command.ToArray(), out var parsed)) return default;
+        if (Command.Parser.ParseOrNull(command) is not { } parsed) return default;
         if (parsed.HasAccess) return new VersionWish(ExpiresKeys, "Tokens");
         if (parsed.ExpiringTxn is not null || parsed.Version >= ExpiresKeys) return new VersionWish(ExpiresKeys, ExpiringKeys);
         return parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete ? default : Coordination;

@@ -34,7 +34,7 @@ internal sealed class AccessState
 
     /// <summary>Returns the command in these bytes; null if they are none.</summary>
     public static AccessCommand? Parse(ReadOnlyMemory<byte> bytes) =>
-        KeyValueStore.TryParse(AccessCommand.Parser, bytes, out var command) && command.OperationCase != 0 ? command : null;
+        AccessCommand.Parser.ParseOrNull(bytes.Span) is { OperationCase: not 0 } command ? command : null;
 
     public WriteOutcome Apply(AccessCommand command, long index, bool isUpgraded) =>
         command.CreateToken is { } token ? Create(token, isUpgraded)
@@ -43,7 +43,7 @@ internal sealed class AccessState
 
     /// <returns>Null if the bytes are no query of this state.</returns>
     public byte[]? Query(ReadOnlyMemory<byte> bytes) =>
-        !KeyValueStore.TryParse(AccessQuery.Parser, bytes, out var query) || query.QueryCase == 0 ? null
+        AccessQuery.Parser.ParseOrNull(bytes.Span) is not { QueryCase: not 0 } query ? null
         : query.Audit is { } range ? Read(range).ToByteArray()
         : Tokens.ToByteArray();
 
