@@ -39,7 +39,9 @@ internal sealed class TestProject
     {
         var log = Path.Combine(Path.GetDirectoryName(_assembly)!, $"mutant-{mutant}.trx");
         var filter = string.Join('|', tests.Select(test => $"FullyQualifiedName~.{test}"));
-        var start = new ProcessStartInfo("dotnet", ["test", _assembly, "--filter", filter, "--logger", $"trx;LogFileName={log}"])
+        // Listing the cases of all theories would take longer than the test.
+        string[] options = ["--filter", filter, "--logger", $"trx;LogFileName={log}", "--", "xUnit.PreEnumerateTheories=false"];
+        var start = new ProcessStartInfo("dotnet", ["test", _assembly, .. options])
         {
             WorkingDirectory = Path.GetDirectoryName(_assembly),
             Environment = { [Schemata.Variable] = mutant.ToString(CultureInfo.InvariantCulture) },
