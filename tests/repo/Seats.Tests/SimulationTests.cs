@@ -14,7 +14,7 @@ namespace Seats.Tests;
 public sealed class SimulationTests
 {
     [Fact, Trait(Lane.Name, Lane.CI)]
-    public void No_seat_is_sold_twice_and_no_booking_that_was_acknowledged_is_lost() => Run(new SeedRange(1, 2));
+    public void No_seat_is_sold_twice_and_no_booking_that_was_acknowledged_is_lost() => Run(new SeedRange(1, 1));
 
     [Fact]
     [Trait(Lane.Name, Lane.Soak)]

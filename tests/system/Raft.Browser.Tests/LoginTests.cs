@@ -10,8 +10,14 @@ namespace Raft.Browser.Tests;
 public sealed class LoginTests(Dashboard dashboard)
 {
     [BrowserFact]
+    public Task The_page_shows_what_the_token_allows_until_it_is_revoked() => UseTokensAsync((_, _, _) => Task.CompletedTask);
+
+    [BrowserFact]
     [Trait("Category", Pictures.Trait)]
-    public async Task The_page_shows_what_the_token_allows_until_it_is_revoked()
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task The_login_the_alarm_and_the_audit_fit_the_window_and_are_accessible() => UseTokensAsync(LooksRightAsync);
+
+    private async Task UseTokensAsync(Func<DashboardPage, string, string?, Task> look)
     {
         using var data = new TempFolder();
         var url = new Uri($"https://localhost:{RaftProcess.FreePorts(3)}/");
@@ -28,15 +34,15 @@ public sealed class LoginTests(Dashboard dashboard)
 
         await LogInAsync(page, "wrong");
         await Expect(page.Page.Locator("#login-answer")).ToContainTextAsync("wrong or revoked");
-        await LooksRightAsync(page, "login");
+        await look(page, "login", null);
 
         await LogInAsync(page, await File.ReadAllTextAsync(data.File("certs/root-token")));
         await Expect(page.Page.Locator("#alarms p")).ToContainTextAsync("The state exceeds its quota");
-        await LooksRightAsync(page, "alarm");
+        await look(page, "alarm", null);
         await page.GoToAsync("Audit");
         await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
         await Expect(page.Page.Locator("#alarms p")).ToBeVisibleAsync();
-        await LooksRightAsync(page, "audit", "#audit");
+        await look(page, "audit", "#audit");
 
         await page.Button("Log out root (admin)").ClickAsync();
         await LogInAsync(page, ann);
@@ -98,7 +104,7 @@ public sealed class LoginTests(Dashboard dashboard)
         await page.Button("Log in").ClickAsync();
     }
 
-    private static async Task LooksRightAsync(DashboardPage page, string picture, string? part = null)
+    private static async Task LooksRightAsync(DashboardPage page, string picture, string? part)
     {
         foreach (var (width, colours) in new[] { (360, ColorScheme.Dark), (1440, ColorScheme.Light) })
         {

@@ -36,7 +36,7 @@ public sealed class FaultTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public void With_all_faults_every_kind_happens_and_every_property_is_examined()
     {
         var options = new SimulationOptions { Faults = FaultOptions.All, Duration = TimeSpan.FromSeconds(60) };

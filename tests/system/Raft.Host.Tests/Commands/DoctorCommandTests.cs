@@ -8,7 +8,7 @@ namespace Raft.Host.Tests.Commands;
 public sealed class DoctorCommandTests
 {
     /// <summary>The node's journal is in memory, which causes a warning; the member n2 does not run.</summary>
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Without_a_majority_it_says_why_nobody_leads_and_ends_with_7()
     {
         await using var node = await TestNode.StartWithLostMemberAsync();

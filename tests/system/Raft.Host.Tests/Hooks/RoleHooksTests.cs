@@ -82,7 +82,7 @@ public sealed class RoleHooksTests : IDisposable
         }
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_script_that_hangs_delays_neither_an_election_nor_a_write_and_ends_with_the_node()
     {
         int script;

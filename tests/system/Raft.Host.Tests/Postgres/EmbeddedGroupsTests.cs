@@ -16,7 +16,7 @@ namespace Raft.Host.Tests.Postgres;
 public sealed class EmbeddedGroupsTests
 {
     /// <summary>Without <c>journal-cluster</c>, both would be <c>raft-a-b-c</c>.</summary>
-    [PostgresFact]
+    [PostgresFact, Trait(Lane.Name, Lane.Soak)]
     public async Task Two_groups_whose_names_have_dashes_share_a_database_and_keep_their_data()
     {
         var database = await PostgresServer.NewDatabaseAsync();

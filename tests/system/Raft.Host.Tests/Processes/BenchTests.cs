@@ -7,7 +7,7 @@ namespace Raft.Host.Tests.Processes;
 
 public sealed class BenchTests
 {
-    [Theory, Trait(Lane.Name, Lane.CI)]
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData("write")]
     [InlineData("read")]
     public async Task A_measurement_for_programs_is_one_JSON_object_that_names_its_mode(string mode)

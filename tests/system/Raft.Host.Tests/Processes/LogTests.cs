@@ -8,7 +8,7 @@ namespace Raft.Host.Tests.Processes;
 [Trait(Lane.Name, Lane.CI)]
 public sealed class LogTests
 {
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Elections_are_objects_a_line_and_writes_without_faults_log_nothing()
     {
         using var data = new TempFolder();

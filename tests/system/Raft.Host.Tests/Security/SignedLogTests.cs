@@ -67,7 +67,7 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync($"verify @{node}", 1, $"the journal of {node} fails verification");
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_cluster_begins_to_sign_with_a_backup_that_its_operator_trusts()
     {
         await using (await StartNodeAsync(signs: false))

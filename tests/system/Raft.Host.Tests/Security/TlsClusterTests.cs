@@ -111,7 +111,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         Assert.True(Refusals.Of(_leader.System).Messages >= 3);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public Task No_write_fails_while_all_certificates_and_the_CA_change() => ChangeCertificatesAsync(rounds: 10);
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         foreach (var node in _cluster.Nodes) Assert.Null((await node.Group.GetStatusAsync(Patience)).TamperAlarm);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_member_that_signs_two_logs_is_named_and_so_is_one_that_signs_in_its_name()
     {
         var status = await Follower.Group.GetStatusAsync(Patience);
@@ -183,7 +183,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
 
     private static string PathOf(NodeHost node) => $"akka.tcp://raft@{node.Self.Address}/user/raft-default";
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_watch_at_a_gateway_gets_each_change_once_although_they_exceed_a_frame_and_the_leader_dies()
     {
         StartHostile(node: null);

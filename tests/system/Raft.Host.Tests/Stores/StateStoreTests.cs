@@ -65,7 +65,7 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_node_whose_store_is_deleted_or_has_a_flipped_bit_is_refilled_by_the_leader()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));

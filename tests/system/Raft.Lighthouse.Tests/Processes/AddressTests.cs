@@ -8,7 +8,7 @@ namespace Raft.Lighthouse.Tests.Processes;
 public sealed class AddressTests
 {
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Two_find_each_other_at_IPv6_addresses()
     {
         var (a, b) = (FreePort(), FreePort());

@@ -21,10 +21,14 @@ public sealed class GrowthTests : IDisposable
         _root.Dispose();
     }
 
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task A_sole_node_also_grows_if_it_keeps_its_setting_for_placement(bool isPlaced) =>
+        A_sole_node_grows_to_three_with_its_data(wasPlaced: isPlaced, isPlaced);
+
     [Theory]
-    [InlineData(false, false)]
     [InlineData(false, true)]
-    [InlineData(true, true)]
     public async Task A_sole_node_grows_to_three_with_its_data(bool wasPlaced, bool isPlaced)
     {
         await using (var sole = await StartAsync(wasPlaced)) await sole.Actors.Get<ICounter>("a").Add(2);
@@ -42,8 +46,11 @@ public sealed class GrowthTests : IDisposable
         Assert.Equal(4, await n2.Actors.Get<ICounter>("a").Add(1));
     }
 
-    [Theory]
-    [InlineData(false, false, false)]
+    [Fact]
+    public Task Two_nodes_with_data_are_not_merged() =>
+        Two_nodes_with_data_say_so_serve_nothing_and_keep_it(wasPlaced: false, secondWasPlaced: false, isPlaced: false);
+
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData(false, false, true)]
     [InlineData(false, true, true)]
     [InlineData(true, true, true)]

@@ -14,7 +14,7 @@ public sealed class DefaultGroupsTests
     private static readonly string[] Names = [.. Enumerable.Range(0, 16).Select(till => $"t{till:00}")];
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_new_service_has_one_group_until_it_grows_too_large()
     {
         await using var fleet = new Fleet { Groups = null, Tills = tills => (tills.SplitAtBytes, tills.MaxGroups) = (10_000, 2) };

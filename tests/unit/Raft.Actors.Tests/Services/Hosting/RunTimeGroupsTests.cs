@@ -113,7 +113,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         }
     }
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_process_that_comes_back_gets_its_part_of_the_leaderships()
     {
         _service.BalanceInterval = TimeSpan.FromMilliseconds(200);
