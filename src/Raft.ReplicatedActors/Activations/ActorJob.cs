@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -77,6 +78,12 @@ internal sealed class ActorJob(
 
     /// <summary>Names the command in each of its runs, on any leader. The ids of its calls derive from this.</summary>
     public string? Identity { get; set; }
+
+    /// <summary>The answers to queries that interrupted runs of this attempt have saved; null for none.</summary>
+    public List<AwaitedCall>? EarlierQueries { get; set; }
+
+    /// <summary>The ids under which the <see cref="QueryKeeper"/> has saved answers for this attempt; null for none.</summary>
+    public List<ByteString>? SavedParts { get; set; }
 
     /// <summary>The actor's slot. It runs the program's function.</summary>
     public int Slot => Catalog.SlotOf(Call.Kind, Call.Name);

@@ -42,6 +42,7 @@ internal sealed class CommandSequencer
         _writer = new DecisionWriter(store, leader);
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
+        Queries = new QueryKeeper(store.Calls, leader);
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
@@ -60,6 +61,8 @@ internal sealed class CommandSequencer
     public WaitCycles Cycles { get; }
 
     public OutboxLimits Outbox { get; }
+
+    public QueryKeeper Queries { get; }
 
     /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
     public long Date { get; private set; }
@@ -198,6 +201,7 @@ internal sealed class CommandSequencer
     /// <param name="isApplied">Whether it has taken effect.</param>
     public void OnSettled(long number, bool isApplied)
     {
+        Queries.OnSettled(number, isApplied);
         if (_unsettled.Take(number) is not { } job) return;
         _reminders.OnSettled(job, isApplied);
         _scheduler.Host.Hold.Leave(job);
@@ -218,6 +222,7 @@ internal sealed class CommandSequencer
         ActorJob[] running = [.. _activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
         foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
         CrashLoopGuard.End(running);
+        Queries.End();
         _activations.Clear();
     }
 
@@ -288,6 +293,7 @@ internal sealed class CommandSequencer
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
         else if (job.Inner is null) job.AddFollowers();
+        if (CallHold.CanCall(job.Handler)) Queries.Load(job);
         _scheduler.Start(job);
     }
 

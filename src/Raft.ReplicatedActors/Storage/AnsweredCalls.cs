@@ -36,16 +36,22 @@ internal sealed class AnsweredCalls
 
     public void OnCutoff(long time) => Cutoff = Math.Max(Cutoff, time);
 
+    public Outcome? Find(ByteString id) =>
+        _byId.TryGetValue(id, out var call) ? Outcome.Parser.ParseFrom(call.Value.Outcome) : null;
+
     /// <summary>Returns the answer to a call whose handler must not run; null for a new call.</summary>
     public Outcome? AnswerTo(Call call) =>
         call.Caller is not { } caller ? null
-        : _byId.TryGetValue(call.CallId, out var first) ? Outcome.Parser.ParseFrom(first.Value.Outcome)
+        : Find(call.CallId) is { } first ? first
         : caller.Term < _terms.GetValueOrDefault(caller.Source) ? Outcomes.Failed("The caller's group has a newer leader.")
         : null;
 
     /// <summary>Whether a call must wait until answers are released or expire.</summary>
     public bool IsFullFor(Call call, TimeSpan now) =>
         (Count >= MaxCalls || _bytes >= MaxBytes) && !HasExpired(_byAge.First!.Value, now) && !_byId.ContainsKey(call.CallId);
+
+    public bool IsHalfFull(TimeSpan now) =>
+        (Count >= MaxCalls / 2 || _bytes >= MaxBytes / 2) && !HasExpired(_byAge.First!.Value, now);
 
     /// <summary>Whether a call comes from a group that its actor has left, and where its handler may have ended since.</summary>
     public bool IsOfFormerOwner(Call call) =>

@@ -135,7 +135,7 @@ internal sealed class DecisionApplier(
 
         // A reminder that was replaced or removed after its command was sent has reached no handler.
         var isOutdated = sender is { Reminder.Length: > 0 } && change.Fired.Length == 0 && change.Inbox is null;
-        if (!isOutdated && change.Inbox?.Kept is not { Status: InboxStatus.Queued })
+        if (!isOutdated && outcome != Outcome.OutcomeOneofCase.None && change.Inbox?.Kept is not { Status: InboxStatus.Queued })
             store.Recent.Add(context, key, type, sender, outcome);
         if (change.StateCase != ActorChange.StateOneofCase.None) Apply(context, key, change, exists ? record : null);
         if (change.Inbox is { } inbox) store.Inboxes.Apply(key, inbox);

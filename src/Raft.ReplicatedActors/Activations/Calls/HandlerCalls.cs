@@ -1,7 +1,4 @@
 using System.Buffers;
-using System.IO.Hashing;
-using System.Text;
-using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
@@ -9,7 +6,6 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
-using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
@@ -20,17 +16,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// <summary>The number of actors that can wait for each other in a row.</summary>
     public const int MaxChain = 32;
 
-    /// <summary>The number of commands that one handler can await.</summary>
-    public const int MaxCommands = 10_000;
-
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private volatile string? _obstacle;
-    private List<SentCall>? _sent;
-    private Dictionary<(string Key, string Type), int>? _counts;
-    private CallJournal? _journal;
+    private RepeatableCalls? _repeatable;
     private MessageOrder? _order;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
@@ -40,6 +31,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
     public string? Obstacle => _obstacle;
+
+    /// <summary>Only for the handler of a command.</summary>
+    private RepeatableCalls Repeatable => _repeatable
+        ?? LazyInitializer.EnsureInitialized(ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen));
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => job.Host.Calls() as IActorClient
@@ -87,17 +82,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         lock (_lock) return [.. _awaiting?.Distinct() ?? []];
     }
 
-    /// <summary>Returns what the next attempt must know of the commands of this one, which has ended.</summary>
-    public IReadOnlyList<AwaitedCall> Awaited()
-    {
-        lock (_lock) return [.. _journal?.All ?? job.Call.Awaited];
-    }
+    /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
+    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
 
     /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
-    public IReadOnlyList<SentCall> Close()
-    {
-        lock (_lock) return _sent is null ? [] : [.. _sent];
-    }
+    public IReadOnlyList<SentCall> Close() => Volatile.Read(ref _repeatable)?.Close() ?? [];
 
     private async Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, bool keepsOrder, CancellationToken cancellationToken)
@@ -157,18 +146,18 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         var hold = job.Host.Hold;
 
         // The filters of a repeated command may send commands too, but they commit nothing that a backup must wait for.
-        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
+        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened) await PauseUntilAsync(opened).ConfigureAwait(true);
         RequireOpen();
         try
         {
-            return await (job is ActorJob command
-                ? SendUntilAnsweredAsync(command, call, key, consistency, stop)
+            return await (job is ActorJob
+                ? SendUntilAnsweredAsync(call, key, consistency, stop)
                 : job.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
         }
         finally
         {
             if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
-                await WaitForHoldAsync(frozen).ConfigureAwait(true);
+                await PauseUntilAsync(frozen).ConfigureAwait(true);
         }
     }
 
@@ -253,22 +242,25 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// attempt of the message or reminder that drove it. The receiver recognises a command by its id or its key.
     /// </summary>
     private async Task<ReadOnlyMemory<byte>> SendUntilAnsweredAsync(
-        ActorJob caller, Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var (number, noted) = consistency is null && key is null ? Register(caller, call) : default;
+        var (number, noted) = consistency is not null ? (null, Repeatable.BeginQuery(call))
+            : key is null ? Repeatable.Register(call)
+            : default;
         if (noted is { Outcome.IsEmpty: false }) return Outcomes.ResultOf(noted.Outcome.Memory);
+        if (consistency is null) await Repeatable.SaveQueriesAsync(noted, SaveAfterAsync).ConfigureAwait(true);
         for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
             try
             {
                 stop.ThrowIfCancellationRequested();
                 var result = await job.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
-                OnAnswered(number, noted, Outcomes.Done(result));
+                OnAnswered(Outcomes.Done(result));
                 return result;
             }
             catch (Exception e) when (Outcomes.Of(e) is { } outcome)
             {
-                OnAnswered(number, noted, outcome);
+                OnAnswered(outcome);
                 throw;
             }
             catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
@@ -281,9 +273,31 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             await PauseAsync(pause, stop).ConfigureAwait(true);
             RequireOpen();
         }
+
+        void OnAnswered(Outcome outcome)
+        {
+            if (consistency is null) Repeatable.OnAnswered(number, noted, outcome);
+            else if (noted is not null) Repeatable.Queries.End(noted, outcome);
+        }
     }
 
-    private async Task WaitForHoldAsync(Task over)
+    private async Task SaveAfterAsync(Task previous, List<AwaitedCall> answers)
+    {
+        await previous.ConfigureAwait(true);
+        while (true)
+        {
+            var (caller, settled) = ((ActorJob)job, new TaskCompletionSource<bool>());
+            void OnSettled(bool isSaved) => job.Host.Runner.Resume(() => settled.SetResult(isSaved));
+            job.Scheduler.Turns.Post(() => caller.Sequencer.Queries.Save(caller, answers, OnSettled));
+            await PauseUntilAsync(settled.Task).ConfigureAwait(true);
+            if (await settled.Task.ConfigureAwait(true)) return;
+            RequireOpen();
+            _obstacle = "Its group had no room for the answers to its queries.";
+            await PauseAsync(FirstPause, job.CancellationToken).ConfigureAwait(true);
+        }
+    }
+
+    private async Task PauseUntilAsync(Task over)
     {
         var endPause = job.Host.Runner.BeginPause();
         await over.ConfigureAwait(true);
@@ -304,67 +318,4 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             endPause();
         }
     }
-
-    /// <summary>
-    /// The id counts the calls of each type to each actor separately, because concurrent calls may begin in another order when
-    /// the handler runs again. The content is no part of it: it may have a new Guid or date. The type counts by its short name,
-    /// the only one that is the same in every release, and whatever other handlers the receiver has.
-    /// </summary>
-    /// <returns>The number of the command, and its entry in the journal if the handler has one.</returns>
-    private (int? Number, AwaitedCall? Noted) Register(ActorJob caller, Call call)
-    {
-        var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Catalog.SlotOf(call.Kind, call.Name));
-        var type = job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
-        call.CallerSlot = caller.Slot;
-        lock (_lock)
-        {
-            RequireOpen();
-            (_sent, _counts) = (_sent ?? [], _counts ?? []);
-            if (_sent.Count == MaxCommands)
-                throw Refusal($"A handler can await at most {MaxCommands} commands: use Tell for more.");
-            var count = _counts[(key, type)] = _counts.GetValueOrDefault((key, type)) + 1;
-            var position = $"{count} {job.Key.Length} {key.Length} {type.Length} {job.Key}{key}{type}";
-            call.CallId = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + caller.Identity)));
-            var noted = caller.MayBeRetried ? Journal(call, position) : null;
-            if (noted is { Outcome.IsEmpty: false }) return (null, noted);
-            var id = ReceivedMessages.IdOf(call.CallId);
-            call.IsRepeated = job.IsRepeated;
-            call.Caller = new Caller { Source = caller.Sequencer.Source, Term = caller.Sequencer.Term.Value };
-            _sent.Add(new SentCall(id, slot, call.Kind, call.Name, IsAnswered: false));
-            return (_sent.Count - 1, noted);
-        }
-    }
-
-    private AwaitedCall Journal(Call call, string position)
-    {
-        _journal ??= new CallJournal(job.Call.Awaited);
-        var noted = _journal.Begin(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position)), call.CallId);
-        if (noted.Id != call.CallId) call.FirstCallId = call.CallId;
-        (call.CallId, call.IsRetried) = (noted.Id, true);
-        call.Awaited.Add(noted.Awaited.Select(inner => inner.Clone()));
-        return noted;
-    }
-
-    /// <summary>An answer after the job's end is not in the journal that is kept, so it must not be released either.</summary>
-    private void OnAnswered(int? number, AwaitedCall? noted, Outcome outcome)
-    {
-        lock (_lock)
-        {
-            if (job.IsEnded) return;
-            var isNeeded = noted is not null && !_journal!.End(noted, outcome);
-            if (number is { } at) _sent![at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
-        }
-    }
-}
-
-/// <summary>A command that a handler has sent.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Slot">The receiver's slot.</param>
-/// <param name="Kind">The receiver's kind.</param>
-/// <param name="Name">The receiver's name.</param>
-/// <param name="IsAnswered">Whether it was answered, and no other attempt is on its way.</param>
-internal readonly record struct SentCall(Guid Id, int Slot, string Kind, string Name, bool IsAnswered)
-{
-    /// <summary>Whether another attempt of the handler would have to get the answer from the receiver again.</summary>
-    public bool IsNeeded { get; init; }
 }

@@ -57,9 +57,12 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.IsDurable || call.Caller is not null) decision.Envelope = EnvelopeOf(job).ToByteString();
         if (!isKept && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Sequencer.Source) is { } back)
             decision.Effects.Add(back);
-        if (job.Calls is { } calls) AddReleases(job, calls.Close(), decision);
+        if (job.Calls is { } calls) AddReleases(job, [.. calls.Close(), .. SavedQueriesOf(job)], decision);
         return decision;
     }
+
+    private static IEnumerable<SentCall> SavedQueriesOf(ActorJob job) => job.SavedParts?.Select(
+        id => new SentCall(ReceivedMessages.IdOf(id), job.Slot, job.Call.Kind, job.Call.Name, IsAnswered: true)) ?? [];
 
     /// <summary>A caller that will send a failed command again keeps its journal for it.</summary>
     private static Outcome AnswerOf(ActorJob job) => job.Call.IsRetried && !job.Outcome.IsFinal() && !job.IsIgnored

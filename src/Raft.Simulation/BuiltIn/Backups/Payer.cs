@@ -18,6 +18,8 @@ internal sealed record Pay(int Number, string To, string? Via, TimeSpan Work) : 
 
 internal sealed record Take(int Number) : ICommand;
 
+internal sealed record HasTaken(int Number) : IQuery<bool>;
+
 internal sealed record CountPayments : IQuery<int>;
 
 /// <summary>The first actor of a payment, or the one in the middle.</summary>
@@ -33,6 +35,9 @@ internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
 
     public async Task Handle(Pay pay, ActorContext context)
     {
+        // If a second run saw the payment of the first, the payee would have it and the payer would not.
+        if (pay.Number % 2 == 0 && await context.Get<Payee>(pay.To).AskAsync(new HasTaken(pay.Number)).ConfigureAwait(true))
+            return;
         await (pay.Via is { } via
             ? context.Get<Payer>(via).TellAsync(pay with { Via = null, Work = pay.Work / 2 })
             : context.Get<Payee>(pay.To).TellAsync(new Take(pay.Number))).ConfigureAwait(true);
@@ -47,6 +52,8 @@ internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
 internal sealed class Payee : ReplicatedActor<Ledger>
 {
     public void Handle(Take take) => State = State.With(take.Number);
+
+    public bool Handle(HasTaken query) => State.Payments.Contains(query.Number);
 
     public int Handle(CountPayments _) => State.Payments.Count;
 }

@@ -134,12 +134,12 @@ public sealed class CallTests : WorkerTests
     {
         Now(Get("bob").AskAsync(new Add(1)));
         Node.LosesCalls = true;
-        for (var sent = 0; sent < AnsweredCalls.MaxCalls; sent += HandlerCalls.MaxCommands)
+        for (var sent = 0; sent < AnsweredCalls.MaxCalls; sent += RepeatableCalls.MaxCommands)
         {
             Now(WorkAsync("ann", (state, context) =>
             {
                 var (bob, add) = (context.Get<Worker>("bob"), new Add(1));
-                for (var i = 0; i < HandlerCalls.MaxCommands; i++) _ = bob.AskAsync(add);
+                for (var i = 0; i < RepeatableCalls.MaxCommands; i++) _ = bob.AskAsync(add);
                 return Task.FromResult("");
             }));
         }
