@@ -18,7 +18,7 @@ internal enum RequestKind
     OpenSession,
 }
 
-/// <summary>A request from its submission to its completion. Only the client's actor changes it.</summary>
+/// <summary>A request from its submission to its completion. Only the client's actor changes it while that runs.</summary>
 internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> payload)
 {
     private const int AgeBytes = 16;
@@ -156,6 +156,8 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     {
         if (_reply.TrySetException(exception)) OnEnded?.Invoke();
     }
+
+    public void OnClientStopped() => GiveUp("The client was stopped");
 
     /// <summary>
     /// Fails the request. The outcome of a command that a node may have accepted is unknown, and one with a key may have been

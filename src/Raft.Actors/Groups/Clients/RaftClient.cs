@@ -24,13 +24,11 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
 
     private readonly ActorSystem _system;
     private readonly IActorRef _actor;
+    private readonly CancellationToken _stopped;
     private volatile bool _isDisposed;
 
-    private RaftClient(ActorSystem system, IActorRef actor)
-    {
-        _system = system;
-        _actor = actor;
-    }
+    private RaftClient(ActorSystem system, IActorRef actor, CancellationToken stopped) =>
+        (_system, _actor, _stopped) = (system, actor, stopped);
 
     /// <summary>Creates a client for nodes that the caller knows. The caller disposes of it.</summary>
     /// <param name="system">The client's ActorSystem.</param>
@@ -64,10 +62,15 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
     {
         Func<string, IActorRef> resolve = ((ExtendedActorSystem)system).Provider.ResolveActorRef;
         var limits = ProcessLimits.Of(system).Clients;
+        var stopped = new CancellationTokenSource();
         var actor = ActorProps
-            .Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via) { Limits = limits })
+            .Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via)
+            {
+                Limits = limits,
+                OnStopped = stopped.Cancel,
+            })
             .WithDispatcher(RaftDispatchers.Nodes);
-        return new RaftClient(system, system.ActorOf(actor, $"{ActorName.OfClients}{Interlocked.Increment(ref _count)}"));
+        return new(system, system.ActorOf(actor, $"{ActorName.OfClients}{Interlocked.Increment(ref _count)}"), stopped.Token);
     }
 
     /// <inheritdoc/>
@@ -128,8 +131,9 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
     {
         using var span = Spans.Request(request.Kind == RequestKind.Query ? "raft.query" : "raft.propose");
         request.TraceFrom(span);
-        ObjectDisposedException.ThrowIf(_isDisposed || _system.WhenTerminated.IsCompleted, this);
+        ObjectDisposedException.ThrowIf(_isDisposed || _stopped.IsCancellationRequested, this);
         var reply = UrgentRequests.ReplyTo(request);
+        using var unread = _stopped.UnsafeRegister(static sent => ((ClientRequest)sent!).OnClientStopped(), request);
         _actor.Tell(request, ActorRefs.NoSender);
         try
         {

@@ -46,6 +46,9 @@ internal sealed partial class RaftClientActor(
     /// <summary>Reports its pending requests; null in the simulation.</summary>
     public LimitGauges? Limits { get; init; }
 
+    /// <summary>Called when the actor has stopped for good, and so no longer reads its mailbox.</summary>
+    public Action? OnStopped { get; init; }
+
     private int UnderWay => _pending.Count - _waiting - (_opening is null ? 0 : 1);
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -70,10 +73,19 @@ internal sealed partial class RaftClientActor(
         Limits?.Add(this, () => [new(LimitNames.ClientRequests, UnderWay, _settings.MaxPendingRequests)]);
 
     /// <inheritdoc/>
+    protected override void PreRestart(Exception reason, object message) => GiveUpPending();
+
+    /// <inheritdoc/>
     protected override void PostStop()
     {
+        GiveUpPending();
+        OnStopped?.Invoke();
+    }
+
+    private void GiveUpPending()
+    {
         Limits?.Remove(this);
-        foreach (var request in _pending.Values.Where(r => r != _opening)) request.GiveUp("The client was stopped");
+        foreach (var request in _pending.Values.Where(r => r != _opening)) request.OnClientStopped();
     }
 
     private void OnRequest(ClientRequest request)

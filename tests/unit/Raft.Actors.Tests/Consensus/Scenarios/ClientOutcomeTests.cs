@@ -289,6 +289,17 @@ public sealed class ClientOutcomeTests : ClientScenario
         Assert.True(failure is RaftUnavailableException or ObjectDisposedException, $"It ended with: {failure?.Message}");
     }
 
+    /// <summary>An ActorSystem that ends stops the client's actor long before it counts as terminated.</summary>
+    [Fact]
+    public async Task A_request_ends_if_the_actor_of_its_client_has_stopped()
+    {
+        var (client, patience) = (Client(), TimeSpan.FromMinutes(1));
+        var actor = await Sys.ActorSelection($"/user/{ActorName.OfClients}*").ResolveOne(patience);
+        await actor.GracefulStop(patience);
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => End(Propose(client, "x")));
+    }
+
     [Fact]
     public void A_client_needs_a_contact() =>
         Assert.Throws<ArgumentException>(
