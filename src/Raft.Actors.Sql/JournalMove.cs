@@ -20,8 +20,11 @@ internal sealed class JournalMove(string dataFolder)
     public string Target { get; } = Path.Combine(dataFolder, "postgres");
 
     /// <summary>Whether the current journal is in PostgreSQL. If release 0.4 ran there last, the newer marks win.</summary>
-    public bool IsDone => File.Exists(_file) || (JournalMarks.GroupsIn(Target).Count > 0 && !JournalMarks.MayReturnIn(Target)
-        && JournalMarks.LastUseOf(Target) >= JournalMarks.LastUseOf(dataFolder));
+    public bool IsDone => File.Exists(_file) || MayHaveMovedAfter(JournalMarks.LastUseOf(dataFolder));
+
+    /// <summary>Whether the replica may have been a member in PostgreSQL since then. A copy only makes the marks newer.</summary>
+    public bool MayHaveMovedAfter(DateTime time) =>
+        JournalMarks.GroupsIn(Target).Count > 0 && !JournalMarks.MayReturnIn(Target) && JournalMarks.LastUseOf(Target) >= time;
 
     /// <summary>Begins a start on PostgreSQL. If release 0.4 made the last one, the replica may be a member already.</summary>
     public void Begin(JournalMarks marks, bool isFirstStart)

@@ -86,6 +86,12 @@ internal sealed class JournalFile(string path)
             ? last
             : 0;
 
+    /// <summary>Returns when the newest event was stored. Unlike the time of a file, that survives a copy.</summary>
+    public static DateTime LastEventAt(SqliteConnection connection) =>
+        connection.Scalar("SELECT created FROM journal ORDER BY ordering DESC LIMIT 1") is long ticks
+            ? new DateTime(Math.Clamp(ticks, 0, DateTime.MaxValue.Ticks), DateTimeKind.Utc)
+            : default;
+
     /// <summary>Returns the persistence ids of the nodes that have events.</summary>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
     public static string[] Groups(SqliteConnection connection) => Query(

@@ -108,6 +108,8 @@ internal sealed class SqliteMonitor : INodeJournal
         {
             JournalOrder.Require(connection);
             if (ReachedMark.Short(JournalFile.EventCount(connection), marks.Reached) is { } loss) losses.RecordForAll(loss);
+            if (new JournalMove(file.Folder).MayHaveMovedAfter(JournalFile.LastEventAt(connection)))
+                losses.RecordForAll("the node may have used a journal in PostgreSQL since its last event in SQLite");
             file.Sync();
             // After a power failure the log may have committed frames of a write that nobody was told of, behind its end. The
             // next start would take them for proof of damage.

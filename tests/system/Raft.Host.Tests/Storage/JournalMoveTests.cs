@@ -3,6 +3,7 @@ using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
 using Xunit;
 
@@ -65,6 +66,24 @@ public sealed class JournalMoveTests : IDisposable
         RunEarlierReleaseOnPostgres();
 
         AssertSqliteIsRefused();
+    }
+
+    [Theory]
+    [InlineData(-2, true)]
+    [InlineData(2, false)]
+    public void After_a_move_by_an_earlier_release_SQLite_is_trusted_only_with_an_event_that_is_newer(int days, bool isLost)
+    {
+        using (var connection = new JournalFile(_folder.File("journal.db")).OpenForWriting())
+            JournalFile.Query(connection, $"""
+                INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, identifier)
+                VALUES ({DateTime.UnixEpoch.AddDays(days).Ticks}, 0, '{Journal}', 1, x'', {RaftSerializer.Id})
+                """);
+        RunEarlierReleaseOnPostgres();
+        CopyResetsTheTimes();
+
+        using var returned = OpenSqlite();
+
+        Assert.Equal(isLost, returned.Join(Journal) is not null);
     }
 
     [Fact]
