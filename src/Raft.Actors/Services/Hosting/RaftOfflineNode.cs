@@ -67,6 +67,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         try
         {
             node = new RaftOfflineNode(services, self);
+
+            // Akka.Hosting would print a stack trace for a folder that can't be used.
+            JournalSetup.JournalOf(node._system);
             foreach (var hosted in services.GetServices<IHostedService>())
                 await hosted.StartAsync(cancellationToken).ConfigureAwait(false);
             return node;
