@@ -11,6 +11,15 @@ internal static class ServiceFolder
     /// <summary>The folder inside it in which a restore writes.</summary>
     public const string UnfinishedRestore = "restore.unfinished";
 
+    /// <summary>The file by which <c>raft node</c> knows a folder as its own.</summary>
+    public const string NodeIdFile = "node-id";
+
+    /// <summary>Up to 0.4, <c>raft node</c> also left that file in a service's folder, and would open it again.</summary>
+    public static void Claim(string? path)
+    {
+        if (path is not null) File.Delete(Path.Combine(path, NodeIdFile));
+    }
+
     /// <summary>Gives the groups of a service what the commands of <c>raft</c> have left in its folder.</summary>
     /// <exception cref="RaftConfigurationException">A restore was cut off, or the recovery can't be read.</exception>
     public static void AddTo(AkkaConfigurationBuilder builder, string path)

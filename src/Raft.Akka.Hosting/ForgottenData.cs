@@ -50,8 +50,8 @@ internal static class ForgottenData
     }
 
     /// <summary>
-    /// Returns a sentence if the journal is another cluster's, has another set instead of the actors', or has only groups that
-    /// the program lacks. Any other lacking group may be meant, so that is only logged.
+    /// Returns a sentence if the journal is another node's or cluster's, has another set instead of the actors', or has only
+    /// groups that the program lacks. Any other lacking group may be meant, so that is only logged.
     /// </summary>
     /// <param name="system">The ActorSystem, whose groups have not started.</param>
     /// <param name="actors">The name of the actors' groups; null if there are none.</param>
@@ -61,9 +61,11 @@ internal static class ForgottenData
         if (JournalSetup.FolderOf(system) is not { } folder
             || system.Settings.Setup.Get<RaftSetup>() is not { HasValue: true, Value: var hosted })
             return null;
-        var names = new JournalNames(folder, JournalSetup.JournalOf(system)!.Names, Path.GetFileName(folder));
         var config = system.Settings.Config.WithFallback(RaftConfig.Reference);
-        var clusters = hosted.Groups.Select(group => RaftConfig.ForGroup(config, group.Id).GetString("raft.journal-cluster", ""));
+        Config[] groups = [.. hosted.Groups.Select(group => RaftConfig.ForGroup(config, group.Id))];
+        var node = groups.Select(group => group.GetString("raft.node-id", "")).FirstOrDefault(id => id.Length > 0);
+        var names = new JournalNames(folder, JournalSetup.JournalOf(system)!.Names, node ?? Path.GetFileName(folder));
+        var clusters = groups.Select(group => group.GetString("raft.journal-cluster", ""));
         return names.WhyOverlooked(clusters, "Raft:JournalCluster", log.Doubtful)
             ?? WhyPlacementIsNeeded(config, names.Groups, hosted, log)
             ?? WhyGroupsAreLacking(folder, names.Groups, hosted, actors, log);

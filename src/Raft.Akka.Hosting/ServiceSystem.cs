@@ -10,6 +10,7 @@ using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
 using Raft.Actors.Remote;
 using Raft.Actors.Remote.Tcp;
+using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
 using Raft.Hosting.Settings;
 
@@ -58,6 +59,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         var given = akka.Configuration.GetOrElse(Config.Empty);
         var node = settings.NodeIn(given);
         akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
+        HostShutdown.AddTo(akka, given);
         if (settings.Discovery is { } name) akka.WithRaftDiscovery(name);
         if (!settings.IsClient) AddJournal(akka, given, node.Id);
         raft.AddTo(akka, settings);
@@ -117,7 +119,11 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
             PrivateFolder.MarkKeys(settings.OwnCertificates);
-            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings), log) is not { } why) return;
+            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings), log) is not { } why)
+            {
+                ServiceFolder.Claim(JournalSetup.FolderOf(started));
+                return;
+            }
 
             // The journal is closed in order, and its folder is free for the next start.
             started.Terminate().GetAwaiter().GetResult();

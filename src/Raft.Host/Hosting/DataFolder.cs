@@ -13,7 +13,7 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal sealed class DataFolder(string path, FileStream held, NodeId node, INodeJournal journal) : IDisposable
 {
-    private const string NameFile = "node-id";
+    private const string NameFile = ServiceFolder.NodeIdFile;
 
     /// <summary>
     /// Returns whether a folder belongs to a single node; a folder that replicas share contains one folder per node.

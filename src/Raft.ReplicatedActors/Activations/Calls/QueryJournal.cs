@@ -54,7 +54,7 @@ internal sealed class QueryJournal
         }
     }
 
-    /// <summary>A query was answered. An exception of its handler is an answer too, but a failure of the library is not.</summary>
+    /// <summary>A query was answered. Its handler's exception is an answer too, but a failure of the library is not.</summary>
     /// <exception cref="ActorDefinitionException">An earlier run has acted on another answer.</exception>
     public void End(AwaitedCall query, Outcome outcome)
     {

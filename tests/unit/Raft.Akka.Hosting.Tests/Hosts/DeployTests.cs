@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -81,6 +82,39 @@ public sealed class DeployTests : IDisposable
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         await using var again = await StartAsync<First>(common);
         Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_is_refused_a_folder_with_the_journal_of_another_node()
+    {
+        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+        Directory.Move(_root.File("data/n1"), _root.File("data/n2"));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>("NodeId=n2"));
+
+        Assert.Contains("raft-actors-0-n1 of another node, and none of n2.", refused.Message, StringComparison.Ordinal);
+        Directory.Move(_root.File("data/n2"), _root.File("data/n1"));
+        await using var again = await StartAsync<First>();
+        Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact]
+    public async Task A_service_removes_the_file_by_which_raft_node_would_take_its_folder()
+    {
+        Directory.CreateDirectory(_root.File("data/n1"));
+        await File.WriteAllTextAsync(_root.File("data/n1/node-id"), "n1\n");
+
+        await using var service = await StartAsync<First>();
+
+        Assert.False(File.Exists(_root.File("data/n1/node-id")));
+    }
+
+    [Fact]
+    public async Task Akka_leaves_SIGTERM_to_the_host_which_first_finishes_open_requests()
+    {
+        await using var service = await StartAsync<First>();
+
+        Assert.False(service.Get<ActorSystem>().Settings.Config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"));
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]

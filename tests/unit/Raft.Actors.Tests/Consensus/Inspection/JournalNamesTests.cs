@@ -15,12 +15,16 @@ public sealed class JournalNamesTests
         Assert.Contains(remedy, WhyOverlooked(cluster, journal), StringComparison.Ordinal);
 
     [Fact]
-    public void The_own_journals_and_those_of_other_nodes_are_neither_refused_nor_warned_of()
+    public void The_own_journals_beside_those_of_other_nodes_are_neither_refused_nor_warned_of()
     {
         Assert.Null(WhyOverlooked("prod", "prod/orders/n1", "prod/stock/n1", "test/orders/n2"));
-        Assert.Null(WhyOverlooked("", "test/orders/n2"));
+        Assert.Null(WhyOverlooked(""));
         Assert.Empty(_warnings);
     }
+
+    [Fact]
+    public void A_folder_with_only_the_journal_of_another_node_is_refused() =>
+        Assert.Contains("of another node, and none of n1.", WhyOverlooked("", "test/orders/n2"), StringComparison.Ordinal);
 
     [Fact]
     public void A_group_with_journals_in_two_clusters_is_warned_of()
