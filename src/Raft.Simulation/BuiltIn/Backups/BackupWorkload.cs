@@ -23,12 +23,13 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     private readonly List<(TimeSpan Time, Dictionary<int, string> Payments)> _restored = [];
     private BackupWorkload _first = null!;
     private WorkloadRule _whole = null!;
+    private WorkloadRule _reruns = null!;
     private Press _press = null!;
     private Task _backups = Task.CompletedTask;
     private int _payments;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _press.Rule];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _reruns, _press.Rule];
 
     /// <inheritdoc/>
     public override string? Unfinished => _backups.IsCompleted ? null : "no backup succeeds";
@@ -39,6 +40,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         base.Begin(group);
         _first = (BackupWorkload)group.World.Groups[0].Workload;
         _whole = _first._whole ?? new WorkloadRule(Whole, group);
+        _reruns = _first._reruns ?? new WorkloadRule("second runs get the first answers", group);
         _press = _first._press ?? new Press(group);
         if (_first == this) _backups = new BackupOperator(group.World, Restore).RunAsync();
     }
@@ -78,6 +80,9 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         if (_backups.Exception?.InnerException is { } failure) throw new InvalidOperationException(failure.Message, failure);
         var final = PaymentsOf(FinalMachines);
         if (_first == this) _press.Check(new ActorStates(Catalog, FinalMachines), "at the end");
+        var seen = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>().Max(payer => (int?)payer.Value.SeenEarly);
+        if (!_reruns.Holds(seen is null or 0))
+            _reruns.Violated($"payment {seen} asks its payee before it pays", "its committed run has seen the payment");
         foreach (var (time, payments) in _restored)
         {
             var (number, actors) = payments.FirstOrDefault(payment => payment.Value != final.GetValueOrDefault(payment.Key));

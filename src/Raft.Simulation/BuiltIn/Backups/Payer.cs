@@ -7,7 +7,10 @@ internal sealed record Ledger
 {
     public IReadOnlyList<int> Payments { get; init; } = [];
 
-    public Ledger With(int payment) => new() { Payments = [.. Payments, payment] };
+    /// <summary>A payment that its handler found at the payee before it had made it; 0 for none.</summary>
+    public int SeenEarly { get; init; }
+
+    public Ledger With(int payment) => this with { Payments = [.. Payments, payment] };
 }
 
 /// <summary>Pays by a message.</summary>
@@ -35,9 +38,8 @@ internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
 
     public async Task Handle(Pay pay, ActorContext context)
     {
-        // If a second run saw the payment of the first, the payee would have it and the payer would not.
         if (pay.Number % 2 == 0 && await context.Get<Payee>(pay.To).AskAsync(new HasTaken(pay.Number)).ConfigureAwait(true))
-            return;
+            State = State with { SeenEarly = pay.Number };
         await (pay.Via is { } via
             ? context.Get<Payer>(via).TellAsync(pay with { Via = null, Work = pay.Work / 2 })
             : context.Get<Payee>(pay.To).TellAsync(new Take(pay.Number))).ConfigureAwait(true);
