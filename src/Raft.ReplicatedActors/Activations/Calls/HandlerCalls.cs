@@ -82,6 +82,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         lock (_lock) return [.. _awaiting?.Distinct() ?? []];
     }
 
+    /// <summary>The handler has thrown.</summary>
+    public void OnFailed(Exception failure)
+    {
+        if (job is ActorJob { MayBeRetried: true }) Repeatable.Queries.OnFailed(failure);
+    }
+
     /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
     public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
 
@@ -247,7 +253,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         var (number, noted) = consistency is not null ? (null, Repeatable.BeginQuery(call))
             : key is null ? Repeatable.Register(call)
             : default;
-        if (noted is { Outcome.IsEmpty: false }) return Outcomes.ResultOf(noted.Outcome.Memory);
+
+        // A query is sent although its answer is known: returning at once would change the order of parallel branches.
+        var known = noted is { Outcome.IsEmpty: false } ? noted.Outcome : null;
+        if (known is not null && consistency is null) return Outcomes.ResultOf(known.Memory);
         if (consistency is null) await Repeatable.SaveQueriesAsync(noted, SaveAfterAsync).ConfigureAwait(true);
         for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
@@ -255,11 +264,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             {
                 stop.ThrowIfCancellationRequested();
                 var result = await job.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
+                if (known is not null) break;
                 OnAnswered(Outcomes.Done(result));
                 return result;
             }
             catch (Exception e) when (Outcomes.Of(e) is { } outcome)
             {
+                if (known is not null) break;
                 OnAnswered(outcome);
                 throw;
             }
@@ -273,6 +284,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             await PauseAsync(pause, stop).ConfigureAwait(true);
             RequireOpen();
         }
+
+        return Outcomes.ResultOf(known.Memory);
 
         void OnAnswered(Outcome outcome)
         {

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
 using Google.Protobuf;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -26,6 +27,7 @@ internal sealed class QueryJournal
 
     /// <summary>This run's commands, if they have a <see cref="CallJournal"/>, and how many new answers preceded each.</summary>
     private readonly List<(AwaitedCall? Command, int Answers)> _commands = [];
+    private readonly List<Thrown> _causes = [];
     private long _bytes;
     private bool _hasDiverged;
 
@@ -84,15 +86,24 @@ internal sealed class QueryJournal
         }
     }
 
+    /// <summary>An exception ends this attempt. A query that threw it, or one inside it, gets a new answer next time.</summary>
+    public void OnFailed(Exception failure)
+    {
+        for (var cause = failure; cause is not null; cause = cause.InnerException)
+        {
+            if ((Outcomes.Of(cause)?.Thrown ?? HandlerExceptions.Describe(cause)) is not { } thrown) continue;
+            lock (_lock) _causes.Add(thrown);
+        }
+    }
+
     /// <summary>Returns what binds the next attempt. An answer that only failed commands followed may be their cause.</summary>
-    /// <param name="failure">The exception that has ended this attempt. A query that threw it is asked again.</param>
-    public List<AwaitedCall> Binding(Thrown? failure)
+    public List<AwaitedCall> Binding()
     {
         static bool IsVoid(AwaitedCall? command) => command is { HasFailed: true } && command.Awaited.All(IsVoid);
         lock (_lock)
         {
             var followed = _earlier.Values.Concat(_new.Take(_commands.FindLast(one => !IsVoid(one.Command)).Answers));
-            return [.. followed.Where(query => failure?.Equals(Outcome.Parser.ParseFrom(query.Outcome).Thrown) != true)];
+            return [.. followed.Where(query => !_causes.Contains(Outcome.Parser.ParseFrom(query.Outcome).Thrown))];
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
     /// <inheritdoc cref="HandlerCalls.Awaited"/>
     public IReadOnlyList<AwaitedCall> Awaited()
     {
-        lock (_lock) return [.. _journal?.All ?? EarlierCommands, .. Queries.Binding(job.Outcome.Thrown)];
+        lock (_lock) return [.. _journal?.All ?? EarlierCommands, .. Queries.Binding()];
     }
 
     /// <inheritdoc cref="HandlerCalls.Close"/>

@@ -37,6 +37,7 @@ internal static class HandlerFailure
         else if (job.IsAbandoned && failure is ThreadInterruptedException)
             job.Scheduler.OnFailure(
                 new TimeoutException($"The handler of {job.Call.Type} was blocked here after its time.", failure), job.Key);
+        job.Calls?.OnFailed(failure);
         var outcome = passed is null ? Outcomes.Failed(job.Kind.Name, failure) : Outcomes.Failed(passed.Failed);
         outcome.Thrown = passed is null && failure is not ActorDefinitionException
             ? HandlerExceptions.Describe(failure)

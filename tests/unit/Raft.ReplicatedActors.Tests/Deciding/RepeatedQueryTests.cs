@@ -86,23 +86,49 @@ public sealed class RepeatedQueryTests : WorkerTests
     }
 
     [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 2)]
-    public async Task The_exception_of_a_query_is_repeated_unless_it_has_ended_the_attempt(bool isHandled, int expectedQueries)
+    [InlineData("handled", true)]
+    [InlineData("thrown", false)]
+    [InlineData("wrapped", false)]
+    public async Task The_exception_of_a_query_is_repeated_unless_it_has_ended_the_attempt(string how, bool isRepeated)
     {
         var queries = 0;
+        Exception? failure = null;
         var find = Answering(() => ++queries == 1 ? throw new KeyNotFoundException() : "found");
         await SendAsync(new Work(Script(async (state, context) =>
         {
-            var failure = await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(find));
+            failure = await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(find));
             state.Count = await context.Get<Worker>("bob").AskAsync(new Add(1));
-            if (isHandled) await FailOnce();
-            return isHandled || failure is null ? "" : throw failure;
+            if (how == "handled") await FailOnce();
+            else if (failure is not null) throw how == "thrown" ? failure : new IOException("lookup", failure);
+            return "";
         })));
 
         Pass(TimeSpan.FromMinutes(1));
 
-        Assert.Equal((expectedQueries, 1), (queries, CountOf("ann")));
+        Assert.Equal((isRepeated, 1), (failure is not null, CountOf("ann")));
+    }
+
+    [Fact]
+    public async Task A_slow_query_loses_a_race_in_the_retry_too()
+    {
+        var late = new TaskCompletionSource<string>();
+        var look = new Look(Script((_, _) => late.Task));
+        await SendAsync(new Work(Script(async (_, context) =>
+        {
+            late = new TaskCompletionSource<string>();
+            var slow = context.Get<Worker>("bob").AskAsync(look);
+            var first = await Task.WhenAny(slow, context.Get<Worker>("dan").AskAsync(new GetCount()));
+            await context.Get<Worker>(first == slow ? "bob" : "dan").AskAsync(new Add(1));
+            late.SetResult("");
+            await slow;
+            await context.Get<Worker>("eve").AskAsync(new Add(1));
+            await FailOnce();
+            return "";
+        })));
+
+        Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((2, 0, 1), (_runs, CountOf("bob"), CountOf("dan")));
     }
 
     [Fact]
