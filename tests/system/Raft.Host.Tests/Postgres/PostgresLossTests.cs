@@ -7,6 +7,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Storage;
 using Xunit;
@@ -112,6 +113,11 @@ public sealed class PostgresLossTests : IDisposable
         Assert.Throws<RaftConfigurationException>(() => OpenSqlite(wasThere: true));
 
         MakeSqliteNewer();
+        using (var connection = new JournalFile(_root.File("n1/journal.db")).OpenForWriting())
+            JournalFile.Query(connection, $"""
+                INSERT INTO journal (created, deleted, persistence_id, sequence_number, message)
+                VALUES ({File.GetLastWriteTimeUtc(_root.File("n1/journal-state")).Ticks}, 0, 'raft-default-n1', 1, x'')
+                """);
         using var returned = OpenSqlite(wasThere: true);
         Assert.Null(returned.Loss());
     }
