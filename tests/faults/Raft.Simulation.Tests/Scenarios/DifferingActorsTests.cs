@@ -1,4 +1,4 @@
-using System.Text;
+using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -51,7 +51,8 @@ public sealed class DifferingActorsTests
         machine.Apply(new CommandContext(LogIndex.Zero), command.ToByteArray());
     }
 
-    private static int NumberIn(ActorRecord record) => Encoding.UTF8.GetString(record.State.Span).Single(char.IsDigit) - '0';
+    private static int NumberIn(ActorRecord record) =>
+        Catalog.Codec.Read<Ledger>(new ReadOnlySequence<byte>(record.State)).Payments.Single();
 
     private ActorStateMachine NewMachine() => new(
         Catalog,
