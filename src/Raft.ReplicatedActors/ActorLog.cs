@@ -88,6 +88,13 @@ internal static partial class ActorLog
     [LoggerMessage(101, LogLevel.Warning, "{Why} This is logged once.")]
     public static partial void FieldsReset(ILogger log, string why);
 
+    [LoggerMessage(
+        102,
+        LogLevel.Warning,
+        "{Why} It counted as the same command and got the first answer. If it was another one, give each such call an "
+        + "idempotency key. This is logged once.")]
+    public static partial void ArgumentsDiffer(ILogger log, string why);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

@@ -76,6 +76,9 @@ internal sealed class ActorJob(
     /// <summary>The id of a message that can come twice; otherwise empty.</summary>
     public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
 
+    /// <summary>The content of a command that a handler awaits, which can come under another id too; otherwise empty.</summary>
+    public Guid Content => Call.Mark is { } mark ? ReceivedMessages.IdOf(mark.Content) : Guid.Empty;
+
     /// <summary>Names the command in each of its runs, on any leader. The ids of its calls derive from this.</summary>
     public string? Identity { get; set; }
 
@@ -179,13 +182,11 @@ internal sealed class ActorJob(
         Keep(new Handled(outcome), isHandled);
     }
 
-    /// <summary>
-    /// Ends a call from a group that its caller has left. The same call may yet come from the new one, so it is not noted.
-    /// </summary>
-    public void ShutOut()
+    /// <summary>Answers a handler's call without storing the answer under its id, with which another call may yet come.</summary>
+    public void ConcludeUnnoted(Outcome outcome)
     {
         Call.Caller = null;
-        Conclude(Outcomes.Failed("The caller has moved to another group."), isHandled: false);
+        Conclude(outcome, isHandled: false);
     }
 
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)

@@ -32,7 +32,8 @@ internal sealed class JobPicker(
         {
             (activation.Tentative, activation.MustSettle) = (store.Actors.Find(activation.Key), false);
         }
-        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || unsettled.Has(job.RepeatableId))
+        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || unsettled.Has(job.RepeatableId)
+            || unsettled.Has(job.Content))
         {
             return null;
         }

@@ -15,7 +15,8 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
     public bool IsAnswered(ActorJob job)
     {
         var call = job.Call;
-        if (store.Calls.IsOfFormerOwner(call)) job.ShutOut();
+        if (store.Calls.IsOfFormerOwner(call)) job.ConcludeUnnoted(Outcomes.Failed("The caller has moved to another group."));
+        else if (store.Calls.FindByContent(call) is { } moved) job.ConcludeUnnoted(moved);
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (job.IsBehind = keeper.IsBehind(job)) job.Conclude(Outcomes.Done(default), isHandled: true);

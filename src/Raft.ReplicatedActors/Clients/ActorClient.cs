@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="meter">Measures the calls.</param>
 /// <param name="count">Knows which groups have the number of groups that this process has.</param>
 internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count)
-    : IActorClient, IActorCalls
+    : IActorClient, IActorCalls, ICallSender
 {
     /// <summary>A smaller message is not near any sensible limit.</summary>
     private const int LargeBytes = 512;
@@ -247,6 +247,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
         MeasureAsync(call, key, consistency, static (_, result) => result, cancellationToken);
+
+    Task<Outcome> ICallSender.SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop) =>
+        MeasureAsync(call, key, consistency, static (outcome, _) => outcome, stop);
 
     private async Task<T> MeasureAsync<T>(
         Call call,

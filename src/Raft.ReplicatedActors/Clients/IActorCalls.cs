@@ -6,7 +6,7 @@ using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Clients;
 
-/// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
+/// <summary>The calls of a program or of a handler, behind the filters. Thread-safe.</summary>
 internal interface IActorCalls
 {
     /// <summary>Sends a command or a query.</summary>
@@ -18,6 +18,13 @@ internal interface IActorCalls
     /// <exception cref="RaftClientException">The group did not answer.</exception>
     Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+}
+
+/// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
+internal interface ICallSender
+{
+    /// <summary>Does what <see cref="IActorCalls.CallAsync"/> does, but returns a result with its whole answer.</summary>
+    Task<Outcome> SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
 
     /// <summary>Asks the leader of an actor's group what the actor waits for.</summary>
     /// <param name="key">The actor's key.</param>

@@ -60,7 +60,7 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     public void OnHandlerFailed(Exception failure, string actor) => ActorLog.HandlerFailed(Log, failure, actor);
 
     public void OnLateWork(Exception late, string group) => ActorLog.LateWork(Log, late, group);
-    public IActorCalls CallsOfHandlers(ActorClient client) => client;
+    public ICallSender CallsOfHandlers(ActorClient client) => client;
 
     public void Publish(CallMeter calls, ActorWatches watches)
     {

@@ -36,7 +36,7 @@ internal interface IActorEnvironment : ICallerEnvironment
     void OnLateWork(Exception late, string group);
 
     /// <summary>Returns what sends the calls of handlers through the process's client.</summary>
-    IActorCalls CallsOfHandlers(ActorClient client);
+    ICallSender CallsOfHandlers(ActorClient client);
 
     /// <summary>Shows the process's calls to metrics and to the other processes, until it ends.</summary>
     void Publish(CallMeter calls, ActorWatches watches);

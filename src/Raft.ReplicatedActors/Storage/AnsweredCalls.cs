@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Storage;
@@ -18,7 +19,12 @@ internal sealed class AnsweredCalls
     /// <summary>How long an answer stays at most, in log time.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
+    private static readonly MessageParser<OutcomeMark> Marks = OutcomeMark.Parser.WithDiscardUnknownFields(true);
+
     private readonly Dictionary<ByteString, LinkedListNode<AnsweredCall>> _byId = [];
+
+    /// <summary>Derived from the answers, so that snapshots stay the same as those of earlier releases.</summary>
+    private readonly Dictionary<ByteString, AnsweredCall> _byContent = [];
     private readonly LinkedList<AnsweredCall> _byAge = new();
     private readonly SortedDictionary<string, long> _terms = new(StringComparer.Ordinal);
 
@@ -38,6 +44,12 @@ internal sealed class AnsweredCalls
 
     public Outcome? Find(ByteString id) =>
         _byId.TryGetValue(id, out var call) ? Outcome.Parser.ParseFrom(call.Value.Outcome) : null;
+
+    /// <summary>Returns the answer that another run got for the same command under another id; null if there is none.</summary>
+    public Outcome? FindByContent(Call call) => call is { Mark: { } mark, FirstCallId.IsEmpty: true }
+        && _byContent.TryGetValue(mark.Content, out var first) && first.Id != call.CallId
+        ? Outcome.Parser.ParseFrom(first.Outcome)
+        : null;
 
     /// <summary>Returns the answer to a call whose handler must not run; null for a new call.</summary>
     public Outcome? AnswerTo(Call call) =>
@@ -110,6 +122,7 @@ internal sealed class AnsweredCalls
     public void Restore(SnapshotHeader header)
     {
         _byId.Clear();
+        _byContent.Clear();
         _byAge.Clear();
         _terms.Clear();
         (_bytes, Cutoff, _groups) = (0, header.Cutoff, SlotMap.Of(header.CallerGroups));
@@ -118,6 +131,8 @@ internal sealed class AnsweredCalls
     }
 
     private static bool HasExpired(AnsweredCall call, TimeSpan now) => now - TimeSpan.FromMilliseconds(call.Time) >= Retention;
+
+    private static ByteString? ContentOf(AnsweredCall call) => Marks.ParseOrNull(call.Outcome.Span)?.Mark?.Content;
 
     private static int GroupOf(Caller caller) =>
         int.TryParse(caller.Source.Split('@')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var group) ? group : 0;
@@ -132,6 +147,7 @@ internal sealed class AnsweredCalls
     {
         _byId.Add(call.Id, _byAge.AddLast(call));
         _bytes += call.Outcome.Length;
+        if (ContentOf(call) is { } content) _byContent[content] = call;
     }
 
     private void Remove(ByteString id)
@@ -139,5 +155,6 @@ internal sealed class AnsweredCalls
         if (!_byId.Remove(id, out var node)) return;
         _byAge.Remove(node);
         _bytes -= node.Value.Outcome.Length;
+        if (ContentOf(node.Value) is { } content && _byContent.GetValueOrDefault(content)?.Id == id) _byContent.Remove(content);
     }
 }

@@ -17,7 +17,7 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Handlers;
 
 /// <summary>Gives the real <see cref="ActorRuntime"/> a simulated process: its clock, its steps and its services.</summary>
-internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
+internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 {
     private readonly SimulatedWorld _world;
     private readonly ActorWorkload _workload;
@@ -97,8 +97,9 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
     public void OnHandlerFailed(Exception failure, string actor) => _workload.OnFailure(failure, actor);
 
     public void OnLateWork(Exception late, string group) => _workload.OnFailure(late, group);
+
     /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
-    public IActorCalls CallsOfHandlers(ActorClient client) => this;
+    public ICallSender CallsOfHandlers(ActorClient client) => this;
 
     public void Publish(CallMeter calls, ActorWatches watches) => _meter = calls;
 
@@ -113,13 +114,13 @@ internal sealed class ActorProcess : IActorEnvironment, IActorCalls, IDisposable
     {
     }
 
-    public async Task<ReadOnlyMemory<byte>> CallAsync(
+    public async Task<Outcome> SendAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
     {
         var endWait = _runner.Waits.Begin();
         try
         {
-            return await Client.CallAsync(call, key, consistency, cancellationToken).ConfigureAwait(false);
+            return await ((ICallSender)Client).SendAsync(call, key, consistency, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Text;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 
@@ -6,28 +7,49 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>
 /// The commands that the attempts of one message have awaited. It stays with the message, so a command that has taken effect is
-/// not sent again however late the next attempt comes, and one that has failed is. Its owner locks it.
+/// not sent again however late the next attempt comes, and one that has failed is. Its owner locks it for all but lookups.
 /// </summary>
-/// <param name="earlier">What the earlier attempts have left.</param>
-internal sealed class CallJournal(IEnumerable<AwaitedCall> earlier)
+internal sealed class CallJournal
 {
     /// <summary>The journal of a callee travels in commands. Further answers stay in their groups until they expire.</summary>
     private const int MaxOutcomeBytes = 128 << 10;
 
-    private readonly SortedDictionary<ulong, AwaitedCall> _calls =
-        new(earlier.ToDictionary(one => one.Position, one => one.Clone()));
-    private long _bytes = earlier.Sum(one => (long)one.Outcome.Length);
+    private readonly SortedDictionary<ulong, AwaitedCall> _calls = [];
+    private readonly HashSet<ulong> _earlier;
+    private readonly Dictionary<ByteString, AwaitedCall> _byContent = [];
+    private long _bytes;
+
+    /// <param name="earlier">What the earlier attempts have left.</param>
+    public CallJournal(IEnumerable<AwaitedCall> earlier)
+    {
+        foreach (var call in earlier.Select(one => one.Clone()))
+        {
+            (_calls[call.Position], _bytes) = (call, _bytes + call.Outcome.Length);
+            if (call.Mark is { } mark) _byContent[mark.Content] = call;
+        }
+
+        _earlier = [.. _calls.Keys];
+    }
 
     public IEnumerable<AwaitedCall> All => _calls.Values;
+
+    /// <summary>Whether an earlier attempt has sent a command at a position.</summary>
+    public bool Has(string position) => _earlier.Contains(HashOf(position));
+
+    /// <summary>Returns the number under which an earlier attempt has sent a content, unless another has it now.</summary>
+    public int? NumberOf(ByteString content) =>
+        _byContent.GetValueOrDefault(content)?.Mark is { } mark && mark.Content == content ? mark.Number : null;
 
     /// <summary>Returns the entry of a call. After a failure it has a new id, as the receiver remembers the old one.</summary>
     /// <param name="position">Identifies the call among those of the handler.</param>
     /// <param name="id">Its id if it is new.</param>
-    public AwaitedCall Begin(ulong position, ByteString id)
+    /// <param name="mark">Its content, which an entry without an answer takes on.</param>
+    public AwaitedCall Begin(string position, ByteString id, CallMark mark)
     {
-        if (!_calls.TryGetValue(position, out var call))
-            return _calls[position] = new AwaitedCall { Position = position, Id = id };
+        var hash = HashOf(position);
+        var call = _calls.GetValueOrDefault(hash) ?? (_calls[hash] = new AwaitedCall { Position = hash, Id = id });
         if (call.HasFailed) (call.Id, call.HasFailed) = (ByteString.CopyFrom(XxHash128.Hash(call.Id.Span)), false);
+        if (call.Outcome.IsEmpty) call.Mark = mark;
         return call;
     }
 
@@ -35,14 +57,19 @@ internal sealed class CallJournal(IEnumerable<AwaitedCall> earlier)
     /// <returns>Whether the next attempt can do without the receiver's memory of it.</returns>
     public bool End(AwaitedCall call, Outcome outcome)
     {
+        if (outcome.Mark is { } mark) call.Mark = new CallMark(mark) { Number = call.Mark?.Number ?? mark.Number };
         call.HasFailed = !outcome.IsFinal();
         if (call.HasFailed && outcome.Awaited.Count == 0) return true;
         call.Awaited.Clear();
         call.Awaited.Add(outcome.Awaited);
         if (call.HasFailed) return true;
-        if (_bytes + outcome.CalculateSize() > MaxOutcomeBytes) return false;
-        call.Outcome = outcome.ToByteString();
-        _bytes += call.Outcome.Length;
+
+        // The entry has the mark, which so does not count towards the limit.
+        var bytes = new Outcome(outcome) { Mark = null }.ToByteString();
+        if (_bytes + bytes.Length > MaxOutcomeBytes) return false;
+        (call.Outcome, _bytes) = (bytes, _bytes + bytes.Length);
         return true;
     }
+
+    private static ulong HashOf(string position) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position));
 }

@@ -74,8 +74,6 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
         CallAsync(call, key, consistency, keepsOrder: consistency is null, cancellationToken);
 
-    public Task<ActorWaits> GetWaitsAsync(string key) => job.Host.Calls().GetWaitsAsync(key);
-
     /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
     public IReadOnlyList<string> Awaiting()
     {
@@ -87,6 +85,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     {
         if (job is ActorJob { MayBeRetried: true }) Repeatable.Queries.OnFailed(failure);
     }
+
+    /// <summary>The handler has returned or refused. Returns why it fails instead; null if it does not.</summary>
+    public ActorDefinitionException? FindMistake() => Volatile.Read(ref _repeatable)?.FindMistake() is { } why
+        ? new ActorDefinitionException($"{job.Call.Kind}.{job.Signature} {why}. Its state is unchanged, but those commands stay.")
+        : null;
 
     /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
     public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
@@ -156,9 +159,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         RequireOpen();
         try
         {
-            return await (job is ActorJob
-                ? SendUntilAnsweredAsync(call, key, consistency, stop)
-                : job.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
+            var answer = job is not ActorJob ? job.Host.Calls().SendAsync(call, key, consistency, stop)
+                : consistency is not null ? AskAsync(call, consistency, stop)
+                : key is not null ? SendCommandAsync(call, key, stop)
+                : Repeatable.MatcherOf(call).SendAsync(call, numbered => SendCommandAsync(numbered, key: null, stop));
+            return Outcomes.ResultOf(await answer.ConfigureAwait(true));
         }
         finally
         {
@@ -243,54 +248,55 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         return answer.Task;
     }
 
+    /// <summary>A query is sent although its answer is known: returning at once would reorder parallel branches.</summary>
+    private async Task<Outcome> AskAsync(Call query, ReadConsistency? consistency, CancellationToken stop)
+    {
+        var noted = Repeatable.BeginQuery(query);
+        var (outcome, _) = await SendUntilAnsweredAsync(query, key: null, consistency, stop).ConfigureAwait(true);
+        if (noted is { Outcome.IsEmpty: false }) return Outcome.Parser.ParseFrom(noted.Outcome);
+        if (noted is not null) Repeatable.Queries.End(noted, outcome);
+        return outcome;
+    }
+
+    private async Task<Outcome> SendCommandAsync(Call call, IdempotencyKey? key, CancellationToken stop)
+    {
+        var (index, noted) = key is null ? Repeatable.Register(call) : default;
+        if (noted is { Outcome.IsEmpty: false })
+            return new Outcome(Outcome.Parser.ParseFrom(noted.Outcome)) { Mark = noted.Mark };
+        await Repeatable.SaveQueriesAsync(call, noted, SaveAfterAsync).ConfigureAwait(true);
+        var (outcome, mayBeOnItsWay) = await SendUntilAnsweredAsync(call, key, consistency: null, stop).ConfigureAwait(true);
+        Repeatable.OnAnswered(call, mayBeOnItsWay ? null : index, noted, outcome);
+        return outcome;
+    }
+
     /// <summary>
     /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend an
     /// attempt of the message or reminder that drove it. The receiver recognises a command by its id or its key.
     /// </summary>
-    private async Task<ReadOnlyMemory<byte>> SendUntilAnsweredAsync(
+    /// <returns>The answer, and whether another copy may still arrive, so that the receiver must not forget the call.</returns>
+    private async Task<(Outcome Outcome, bool MayBeOnItsWay)> SendUntilAnsweredAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var (number, noted) = consistency is not null ? (null, Repeatable.BeginQuery(call))
-            : key is null ? Repeatable.Register(call)
-            : default;
-
-        // A query is sent although its answer is known: returning at once would change the order of parallel branches.
-        var known = noted is { Outcome.IsEmpty: false } ? noted.Outcome : null;
-        if (known is not null && consistency is null) return Outcomes.ResultOf(known.Memory);
-        if (consistency is null) await Repeatable.SaveQueriesAsync(noted, SaveAfterAsync).ConfigureAwait(true);
+        var mayBeOnItsWay = false;
         for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
             try
             {
                 stop.ThrowIfCancellationRequested();
-                var result = await job.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
-                if (known is not null) break;
-                OnAnswered(Outcomes.Done(result));
-                return result;
+                return (await job.Host.Calls().SendAsync(call, key, consistency, stop).ConfigureAwait(true), mayBeOnItsWay);
             }
             catch (Exception e) when (Outcomes.Of(e) is { } outcome)
             {
-                if (known is not null) break;
-                OnAnswered(outcome);
-                throw;
+                return (outcome, mayBeOnItsWay);
             }
             catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
             {
-                // An earlier attempt may be on its way now, so the receiver must not forget the command.
-                if (e is not (OverloadedException or NoSpaceException)) number = null;
+                mayBeOnItsWay |= e is not (OverloadedException or NoSpaceException);
                 _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
             }
 
             await PauseAsync(pause, stop).ConfigureAwait(true);
             RequireOpen();
-        }
-
-        return Outcomes.ResultOf(known.Memory);
-
-        void OnAnswered(Outcome outcome)
-        {
-            if (consistency is null) Repeatable.OnAnswered(number, noted, outcome);
-            else if (noted is not null) Repeatable.Queries.End(noted, outcome);
         }
     }
 

@@ -17,12 +17,22 @@ internal sealed class QueryJournal
     /// <summary>The journal of a callee travels in commands, so further answers leave only their hashes.</summary>
     private const int MaxOutcomeBytes = 64 << 10;
 
+    /// <summary>Further dates in the arguments of a query must be the same in each run.</summary>
+    private const int MaxDates = 4;
+
     /// <summary>The position of the entry which says that a run had more than <see cref="MaxQueries"/>.</summary>
     private const ulong Overflow = 0;
 
     private readonly Lock _lock = new();
     private readonly SortedDictionary<ulong, AwaitedCall> _earlier = [];
-    private readonly Dictionary<ulong, int> _counts = [];
+
+    /// <summary>The earlier queries that this run has not repeated yet, by their question.</summary>
+    private readonly Dictionary<ulong, List<AwaitedCall>> _unasked;
+    private readonly Dictionary<ulong, ulong> _positions = [];
+
+    /// <summary>The keys of the actors that this run has asked, by <see cref="AwaitedCall.Method"/>.</summary>
+    private readonly Dictionary<ulong, string> _receivers = [];
+    private readonly long _now;
     private readonly List<AwaitedCall> _new = [];
 
     /// <summary>This run's commands, if they have a <see cref="CallJournal"/>, and how many new answers preceded each.</summary>
@@ -32,27 +42,39 @@ internal sealed class QueryJournal
     private bool _hasDiverged;
 
     /// <param name="earlier">What earlier runs have left; their commands are ignored.</param>
-    public QueryJournal(IEnumerable<AwaitedCall> earlier)
+    /// <param name="now">The date at which this run has started.</param>
+    public QueryJournal(IEnumerable<AwaitedCall> earlier, DateTimeOffset now)
     {
         foreach (var query in earlier.Where(call => call.HasAnswerHash)) _earlier[query.Position] = query;
-        _bytes = _earlier.Values.Sum(query => (long)query.Outcome.Length);
+        _unasked = _earlier.Values.Where(query => query.Position != Overflow).GroupBy(query => query.Question)
+            .ToDictionary(same => same.Key, same => same.ToList());
+        (_bytes, _now) = (_earlier.Values.Sum(query => (long)query.Outcome.Length), now.UtcTicks);
     }
 
-    /// <summary>Returns a query's entry, which has an outcome if an earlier run has left one.</summary>
+    /// <summary>
+    /// Returns a query's entry, which has an outcome if an earlier run has left one. A date in the arguments counts as the same
+    /// if it has moved by exactly as much as the handler's own date.
+    /// </summary>
     public AwaitedCall Begin(Call query, string type)
     {
-        var question = new XxHash3();
-        question.Append(Encoding.UTF8.GetBytes($"{query.Kind} {type} {query.Name.Length} {query.Name}"));
-        question.Append(query.Message.Span);
-        var hash = question.GetCurrentHashAsUInt64();
+        var method = $"{query.Kind} {type} {query.Name.Length} {query.Name}";
+        var entry = new AwaitedCall { Method = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(method)) };
+        entry.Question = (ulong)Arguments.Hash(method, query.Message.Span, date =>
+        {
+            if (entry.Dates.Count == MaxDates) return false;
+            entry.Dates.Add(date.UtcTicks);
+            entry.AskedAt = _now;
+            return true;
+        });
         lock (_lock)
         {
-            var count = _counts.GetValueOrDefault(hash) + 1;
-            var position = unchecked(hash + (ulong)count);
-            var known = _earlier.GetValueOrDefault(position);
-            if (known is not null || _earlier.Count + _new.Count <= MaxQueries) _counts[hash] = count;
+            var known = Take(entry, mayHaveMoved: false) ?? Take(entry, mayHaveMoved: true);
             RequireSameCourse(known is not null || !_earlier.ContainsKey(Overflow));
-            return known ?? new AwaitedCall { Position = position };
+            if (known is not null || _earlier.Count + _new.Count > MaxQueries) return known ?? entry;
+            entry.Position = _positions.GetValueOrDefault(entry.Question, entry.Question);
+            while (_earlier.ContainsKey(++entry.Position)) { }
+            (_positions[entry.Question], _receivers[entry.Method]) = (entry.Position, ActorKey.Of(query.Kind, query.Name));
+            return entry;
         }
     }
 
@@ -70,19 +92,38 @@ internal sealed class QueryJournal
             if (query.HasAnswerHash || room < 0) return;
             var kept = _bytes + bytes.Length <= MaxOutcomeBytes ? bytes : ByteString.Empty;
             _bytes += kept.Length;
-            _new.Add(new AwaitedCall { Position = room > 0 ? query.Position : Overflow, AnswerHash = hash, Outcome = kept });
+            var position = room > 0 ? query.Position : Overflow;
+            _new.Add(new AwaitedCall(query) { Position = position, AnswerHash = hash, Outcome = kept });
         }
     }
 
     /// <summary>A command is about to be sent. Returns the answers since the previous one, which must be durable first.</summary>
-    public List<AwaitedCall> Precede(AwaitedCall? command)
+    public List<AwaitedCall> Precede(Call call, AwaitedCall? command)
     {
         lock (_lock)
         {
             RequireSameCourse(true);
             var saved = _commands is [.., var last] ? last.Answers : 0;
             _commands.Add((command, _new.Count));
+            foreach (var query in _new[saved..])
+                if (_receivers.GetValueOrDefault(query.Method) == ActorKey.Of(call.Kind, call.Name)) query.Mark = call.Mark;
             return _new[saved..];
+        }
+    }
+
+    /// <summary>
+    /// Returns the earlier queries in whose place this run has asked with other arguments and got only other answers, which may
+    /// show its own commands. Each comes with its receiver, and the command to that actor that followed it, if any.
+    /// </summary>
+    public List<(string Receiver, CallMark? Next)> Replaced()
+    {
+        lock (_lock)
+        {
+            if (_unasked.Count == 0) return [];
+            var answers = _new.ToLookup(query => query.Method, query => query.AnswerHash);
+            return [.. _unasked.Values.SelectMany(same => same)
+                .Where(query => answers.Contains(query.Method) && !answers[query.Method].Contains(query.AnswerHash))
+                .Select(query => (_receivers[query.Method], (CallMark?)query.Mark))];
         }
     }
 
@@ -105,6 +146,15 @@ internal sealed class QueryJournal
             var followed = _earlier.Values.Concat(_new.Take(_commands.FindLast(one => !IsVoid(one.Command)).Answers));
             return [.. followed.Where(query => !_causes.Contains(Outcome.Parser.ParseFrom(query.Outcome).Thrown))];
         }
+    }
+
+    private AwaitedCall? Take(AwaitedCall asked, bool mayHaveMoved)
+    {
+        var same = _unasked.GetValueOrDefault(asked.Question);
+        var known = same?.Find(query => query.Dates.Zip(asked.Dates).All(
+            dates => dates.First == dates.Second || (mayHaveMoved && dates.Second - dates.First == _now - query.AskedAt)));
+        if (known is not null) same!.Remove(known);
+        return known;
     }
 
     /// <summary>A handler that catches the exception can't go on calling either.</summary>

@@ -65,11 +65,15 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         id => new SentCall(ReceivedMessages.IdOf(id), job.Slot, job.Call.Kind, job.Call.Name, IsAnswered: true)) ?? [];
 
     /// <summary>A caller that will send a failed command again keeps its journal for it.</summary>
-    private static Outcome AnswerOf(ActorJob job) => job.Call.IsRetried && !job.Outcome.IsFinal() && !job.IsIgnored
-        ? new Outcome(job.Outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
-        : job.Command is not null && !job.Host.Filters.IsEmpty
-            ? new Outcome(job.Outcome) { Requester = Outcomes.RequesterOf(job.Call) }
-        : job.Outcome;
+    private static Outcome AnswerOf(ActorJob job)
+    {
+        var outcome = job is { IsIgnored: false, Call.Mark: { } mark } ? new Outcome(job.Outcome) { Mark = mark } : job.Outcome;
+        return job.Call.IsRetried && !outcome.IsFinal() && !job.IsIgnored
+            ? new Outcome(outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
+            : job.Command is not null && !job.Host.Filters.IsEmpty
+                ? new Outcome(outcome) { Requester = Outcomes.RequesterOf(job.Call) }
+            : outcome;
+    }
 
     private Call EnvelopeOf(ActorJob job)
     {

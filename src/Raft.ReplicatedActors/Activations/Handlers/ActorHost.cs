@@ -52,7 +52,7 @@ internal sealed record ActorHost
     public Action<IReadOnlyList<(string Key, ActorRecord Record)>> OnReplaced { get; init; } = _ => { };
 
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
-    public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
+    public Func<ICallSender> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
 
     /// <summary>Holds back those calls during a backup.</summary>
     public CallHold Hold { get; init; } = new();

@@ -294,6 +294,8 @@ internal abstract class HandlerJob(
             handled = HandlerFailure.Of(this, e);
         }
 
+        if (handled.Outcome.IsFinal() && Calls?.FindMistake() is { } mistake) handled = HandlerFailure.Of(this, mistake);
+
         // The actor's next handler may start from here.
         HandlerAmbience.Leave();
         var isDone = handled.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;

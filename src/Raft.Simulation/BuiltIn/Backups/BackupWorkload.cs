@@ -80,9 +80,9 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         if (_backups.Exception?.InnerException is { } failure) throw new InvalidOperationException(failure.Message, failure);
         var final = PaymentsOf(FinalMachines);
         if (_first == this) _press.Check(new ActorStates(Catalog, FinalMachines), "at the end");
-        var seen = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>().Max(payer => (int?)payer.Value.SeenEarly);
+        var seen = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>().Max(payer => (int?)payer.Value.Misled);
         if (!_reruns.Holds(seen is null or 0))
-            _reruns.Violated($"payment {seen} asks its payee before it pays", "its committed run has seen the payment");
+            _reruns.Violated($"payment {seen} gets the answers to its own calls", "its committed run has got others");
         foreach (var (time, payments) in _restored)
         {
             var (number, actors) = payments.FirstOrDefault(payment => payment.Value != final.GetValueOrDefault(payment.Key));

@@ -7,8 +7,8 @@ internal sealed record Ledger
 {
     public IReadOnlyList<int> Payments { get; init; } = [];
 
-    /// <summary>A payment that its handler found at the payee before it had made it; 0 for none.</summary>
-    public int SeenEarly { get; init; }
+    /// <summary>A payment whose handler got another answer than its first run would have; 0 for none.</summary>
+    public int Misled { get; init; }
 
     public Ledger With(int payment) => this with { Payments = [.. Payments, payment] };
 }
@@ -20,6 +20,8 @@ internal sealed record Send(int Number, string To) : ICommand;
 internal sealed record Pay(int Number, string To, string? Via, TimeSpan Work) : ICommand;
 
 internal sealed record Take(int Number) : ICommand;
+
+internal sealed record Echo(int Value) : ICommand<int>;
 
 internal sealed record HasTaken(int Number) : IQuery<bool>;
 
@@ -39,7 +41,12 @@ internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
     public async Task Handle(Pay pay, ActorContext context)
     {
         if (pay.Number % 2 == 0 && await context.Get<Payee>(pay.To).AskAsync(new HasTaken(pay.Number)).ConfigureAwait(true))
-            State = State with { SeenEarly = pay.Number };
+            State = State with { Misled = pay.Number };
+
+        // The calls of a second run may begin in another order.
+        int[] values = pay.Number % 4 != 1 ? [] : context.UtcNow.Millisecond % 2 == 0 ? [1, 2] : [2, 1];
+        var echoes = values.Select(value => context.Get<Payee>(pay.To).AskAsync(new Echo(value)));
+        if (!(await Task.WhenAll(echoes).ConfigureAwait(true)).SequenceEqual(values)) State = State with { Misled = pay.Number };
         await (pay.Via is { } via
             ? context.Get<Payer>(via).TellAsync(pay with { Via = null, Work = pay.Work / 2 })
             : context.Get<Payee>(pay.To).TellAsync(new Take(pay.Number))).ConfigureAwait(true);
@@ -54,6 +61,8 @@ internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
 internal sealed class Payee : ReplicatedActor<Ledger>
 {
     public void Handle(Take take) => State = State.With(take.Number);
+
+    public int Handle(Echo echo) => echo.Value;
 
     public bool Handle(HasTaken query) => State.Payments.Contains(query.Number);
 

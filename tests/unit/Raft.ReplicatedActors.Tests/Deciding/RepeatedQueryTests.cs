@@ -202,14 +202,14 @@ public sealed class RepeatedQueryTests : WorkerTests
     [Fact]
     public void A_run_can_not_go_beyond_the_queries_that_an_earlier_one_had_room_for()
     {
-        var first = new QueryJournal([]);
+        var first = new QueryJournal([], now: default);
         for (var i = 0; i < QueryJournal.MaxQueries + 5; i++) first.End(first.Begin(new Call(), "Get"), Outcomes.Done(default));
 
-        var second = new QueryJournal(first.Precede(command: null));
+        var second = new QueryJournal(first.Precede(new Call(), command: null), now: default);
         for (var i = 0; i < QueryJournal.MaxQueries; i++) Assert.False(second.Begin(new Call(), "Get").Outcome.IsEmpty);
 
         Assert.Throws<ActorDefinitionException>(() => second.Begin(new Call(), "Get"));
-        Assert.Throws<ActorDefinitionException>(() => second.Precede(command: null));
+        Assert.Throws<ActorDefinitionException>(() => second.Precede(new Call(), command: null));
     }
 
     [Fact]

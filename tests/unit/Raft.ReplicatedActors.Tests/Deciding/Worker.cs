@@ -14,6 +14,12 @@ public sealed record WorkTogether(string Script) : ICommand<string>;
 
 public sealed record Tag(Guid Id) : ICommand<Guid>;
 
+public sealed record Append(string Text) : ICommand;
+
+public sealed record Note(string Text, DateTimeOffset At = default) : ICommand<string>;
+
+public sealed record GetLength(DateTimeOffset From = default, DateTimeOffset To = default, int Serial = 0) : IQuery<int>;
+
 public sealed record GetCount : IQuery<int>;
 
 public sealed record Look(string Script) : IQuery<string>;
@@ -60,6 +66,16 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
     }
 
     public void Handle(Fill fill) => State.Text = new string('x', fill.Length);
+
+    public void Handle(Append append) => State.Text += append.Text;
+
+    public string Handle(Note note)
+    {
+        State.Text += note.Text;
+        return note.Text;
+    }
+
+    public int Handle(GetLength query) => State.Text.Length;
 
     public ValueTask<Guid> Handle(Tag tag, CancellationToken stop)
     {

@@ -111,6 +111,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public void FailOver() => Start(_machine!);
 
+    /// <summary>The sender of the newest unanswered command dies, so the next leader does not get it.</summary>
+    public void ForgetLastCommand() => _unanswered.RemoveAt(_unanswered.Count - 1);
+
     public void StepDown() => _machine!.EndTerm();
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
