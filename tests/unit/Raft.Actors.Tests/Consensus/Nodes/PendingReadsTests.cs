@@ -145,7 +145,7 @@ public sealed class PendingReadsTests
     /// <summary>Numbers: 0 starts a round if one is due, 1 confirms the newest, 2 an older one; others add a query.</summary>
     [Fact]
     public void Every_read_is_taken_once_and_only_by_a_round_that_began_after_it_came() =>
-        Gen.Int[0, 5].Array[0, 40].Sample(happenings =>
+        Gen.Int[0, 5].Array[0, 40].Seeded().Sample(happenings =>
         {
             _round = 0;
             var reads = new PendingReads(capacity: 8);

@@ -261,7 +261,7 @@ public sealed class ProposalQueueTests
 
     [Fact]
     public void However_many_wait_each_is_answered_once_in_messages_that_can_be_sent() =>
-        Gen.Select(Gen.Int[0, 150], Gen.Int[0, 150], Gen.Int[0, 150], Gen.Int[0, 150]).Sample(
+        Gen.Select(Gen.Int[0, 150], Gen.Int[0, 150], Gen.Int[0, 150], Gen.Int[0, 150]).Seeded().Sample(
             (gathered, appended, committed, queries) =>
             {
                 var (ann, leader) = (new RecordingRef("ann"), Leader(lastIndex: 0, Roomy));

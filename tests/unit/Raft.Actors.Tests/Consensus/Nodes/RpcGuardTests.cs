@@ -149,7 +149,7 @@ public sealed class RpcGuardTests
 
     [Fact]
     public void Whatever_passes_the_guard_can_be_appended_by_a_follower_that_has_the_previous_entry() =>
-        Gen.Select(Gen.Select(Gen.Long[0, 6], Gen.Long[0, 6]).Array[0, 4], Logs.GenTerms).Sample((entries, own) =>
+        Gen.Select(Gen.Select(Gen.Long[0, 6], Gen.Long[0, 6]).Array[0, 4], Logs.GenTerms).Seeded().Sample((entries, own) =>
         {
             var log = Logs.Of(own);
             var message = Append with
@@ -167,7 +167,7 @@ public sealed class RpcGuardTests
     [Fact]
     public void Whatever_a_leader_makes_of_its_log_passes_the_guard() =>
         Gen.Select(Logs.GenTerms, Gen.Int[0, 12], Gen.Int[0, 5]).Where((terms, _, _) => terms.Length > 0)
-            .Sample((terms, previous, count) =>
+            .Seeded().Sample((terms, previous, count) =>
             {
                 var log = Logs.Of(terms);
                 var from = LogIndex.Min(new LogIndex(previous), log.LastIndex);

@@ -38,7 +38,7 @@ public sealed class ProgressProperties
 
     [Fact]
     public void An_entry_below_the_match_is_never_sent_again() =>
-        Gen.Select(Histories.GenPair, Gen.Int[1, 4]).Sample((pair, maxEntries) =>
+        Gen.Select(Histories.GenPair, Gen.Int[1, 4]).Seeded().Sample((pair, maxEntries) =>
         {
             var log = Logs.Of([.. pair.Leader, 99]);
             var leader = new PureLeader(log, new LogIndex(pair.Leader.Length), Window, maxEntries);
@@ -58,7 +58,7 @@ public sealed class ProgressProperties
     /// </summary>
     [Fact]
     public void A_follower_catches_up_over_a_network_that_loses_messages() =>
-        Gen.Select(Histories.GenPair, Gen.Bool.Array[60]).Sample((pair, lost) =>
+        Gen.Select(Histories.GenPair, Gen.Bool.Array[60]).Seeded().Sample((pair, lost) =>
         {
             var log = Logs.Of([.. pair.Leader, 99]);
             var leader = new PureLeader(log, new LogIndex(pair.Leader.Length), Window, maxEntries: 1);
@@ -80,7 +80,7 @@ public sealed class ProgressProperties
         });
 
     private static void Holds(Func<State, State, bool> property) =>
-        GenHappening.Array[0, 30].Sample(happenings =>
+        GenHappening.Array[0, 30].Seeded().Sample(happenings =>
         {
             var progress = new Progress(new LogIndex(LastIndex - 2), Window, windowBytes: long.MaxValue, TimeSpan.Zero);
             foreach (var happening in happenings)

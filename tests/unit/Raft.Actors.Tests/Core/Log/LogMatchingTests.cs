@@ -13,11 +13,11 @@ public sealed class LogMatchingTests
 
     [Fact]
     public void A_random_past_leaves_logs_that_obey_Log_Matching() =>
-        Histories.GenPair.Sample((leader, follower) => Assert.True(Histories.Match(leader, follower)), iter: 500);
+        Histories.GenPair.Seeded().Sample((leader, follower) => Assert.True(Histories.Match(leader, follower)), iter: 500);
 
     [Fact]
     public void A_new_leader_makes_any_followers_log_equal_to_its_own__5_3() =>
-        Gen.Select(Histories.GenPair, Gen.Int[1, 4], Gen.Int[1, 4]).Sample((pair, window, maxEntries) =>
+        Gen.Select(Histories.GenPair, Gen.Int[1, 4], Gen.Int[1, 4]).Seeded().Sample((pair, window, maxEntries) =>
         {
             var log = Logs.Of(pair.Leader);
             var leader = new PureLeader(log, electedAt: log.LastIndex, window, maxEntries);
@@ -31,7 +31,7 @@ public sealed class LogMatchingTests
 
     [Fact]
     public void The_search_takes_at_most_one_step_for_each_term_that_contradicts_and_one_for_a_short_log__5_3() =>
-        Histories.GenPair.Sample((initial, follower) =>
+        Histories.GenPair.Seeded().Sample((initial, follower) =>
         {
             var log = Logs.Of(initial);
             var leader = new PureLeader(log, electedAt: log.LastIndex);
@@ -45,7 +45,7 @@ public sealed class LogMatchingTests
 
     [Fact]
     public void Messages_in_any_order_lost_or_doubled_never_break_Log_Matching__5_3() =>
-        Gen.Select(Histories.GenPair, GenDeliveries).Sample((pair, deliveries) =>
+        Gen.Select(Histories.GenPair, GenDeliveries).Seeded().Sample((pair, deliveries) =>
         {
             var log = Logs.Of([.. pair.Leader, NewTerm(pair)]);
             var follower = new PureFollower(Logs.Of(pair.Follower));
@@ -59,7 +59,7 @@ public sealed class LogMatchingTests
     /// <summary>Hazard 9: acknowledged entries may be committed, so a late message must not remove them.</summary>
     [Fact]
     public void What_a_follower_acknowledged_stays_whatever_comes_late_from_the_same_leader__5_3() =>
-        Gen.Select(Histories.GenPair, GenDeliveries).Sample((pair, deliveries) =>
+        Gen.Select(Histories.GenPair, GenDeliveries).Seeded().Sample((pair, deliveries) =>
         {
             var log = Logs.Of([.. pair.Leader, NewTerm(pair)]);
             var follower = new PureFollower(Logs.Of(pair.Follower));
@@ -74,7 +74,7 @@ public sealed class LogMatchingTests
 
     [Fact]
     public void Comparing_changes_nothing_and_after_its_advice_is_taken_nothing_is_left_to_do() =>
-        Gen.Select(Histories.GenPair, Gen.Int[0, 20], Gen.Int[0, 20]).Sample((pair, previous, count) =>
+        Gen.Select(Histories.GenPair, Gen.Int[0, 20], Gen.Int[0, 20]).Seeded().Sample((pair, previous, count) =>
         {
             var common = new LogIndex(Histories.Common(pair.Leader, pair.Follower));
             var message = PureLeader.Message(Logs.Of(pair.Leader), Cut(previous, common), count);

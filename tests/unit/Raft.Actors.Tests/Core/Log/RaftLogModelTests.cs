@@ -13,7 +13,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void TermAt_agrees_with_a_walk_over_the_entries() =>
-        GenTermsAndIndex.Sample((terms, index) =>
+        GenTermsAndIndex.Seeded().Sample((terms, index) =>
         {
             Term? expected = index == 0 ? Term.Zero
                 : index < 0 || index > terms.Length ? null
@@ -23,7 +23,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void ConflictAt_agrees_with_a_walk_over_the_entries() =>
-        GenTermsAndIndex.Where((_, index) => index > 0).Sample((terms, index) =>
+        GenTermsAndIndex.Where((_, index) => index > 0).Seeded().Sample((terms, index) =>
         {
             var expected = index > terms.Length
                 ? new LogConflict(null, new LogIndex(terms.Length + 1))
@@ -33,7 +33,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void LastIndexOf_agrees_with_a_walk_over_the_entries() =>
-        Gen.Select(Logs.GenTerms, Gen.Long[-1, 30]).Sample((terms, term) =>
+        Gen.Select(Logs.GenTerms, Gen.Long[-1, 30]).Seeded().Sample((terms, term) =>
         {
             var last = Array.LastIndexOf(terms, term);
             Assert.Equal(last < 0 ? null : new LogIndex(last + 1), Logs.Of(terms).LastIndexOf(new Term(term)));
@@ -41,7 +41,8 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void A_slice_is_the_longest_run_within_both_limits_and_at_least_one_entry() =>
-        Gen.Select(Logs.GenTerms, Gen.Int[1, 14], Gen.Int[1, 5], Gen.Int[0, 250]).Sample((terms, from, maxEntries, maxBytes) =>
+        Gen.Select(Logs.GenTerms, Gen.Int[1, 14], Gen.Int[1, 5], Gen.Int[0, 250]).Seeded().Sample((
+            terms, from, maxEntries, maxBytes) =>
         {
             var all = Logs.Entries(after: 0, terms);
             var rest = all.Skip(from - 1).ToArray();
@@ -54,7 +55,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void The_up_to_date_check_orders_logs_by_term_and_then_by_length__5_4_1() =>
-        Gen.Select(Logs.GenTerms, Logs.GenTerms).Sample((voter, candidate) =>
+        Gen.Select(Logs.GenTerms, Logs.GenTerms).Seeded().Sample((voter, candidate) =>
         {
             var isNoNewer = Logs.Of(voter).IsNoNewerThan(new LogIndex(candidate.Length), new Term(candidate.LastOrDefault()));
             var ordered = (candidate.LastOrDefault(), candidate.Length).CompareTo((voter.LastOrDefault(), voter.Length));
@@ -63,7 +64,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void Of_two_logs_at_least_one_may_have_the_others_vote_so_that_some_leader_can_be_elected__5_4_1() =>
-        Gen.Select(Logs.GenTerms, Logs.GenTerms).Sample((a, b) =>
+        Gen.Select(Logs.GenTerms, Logs.GenTerms).Seeded().Sample((a, b) =>
         {
             var (left, right) = (Logs.Of(a), Logs.Of(b));
             Assert.True(
@@ -72,7 +73,7 @@ public sealed class RaftLogModelTests
 
     [Fact]
     public void Appending_in_batches_and_one_by_one_makes_the_same_log() =>
-        Gen.Select(Logs.GenTerms, Gen.Int[0, 12]).Sample((terms, cut) =>
+        Gen.Select(Logs.GenTerms, Gen.Int[0, 12]).Seeded().Sample((terms, cut) =>
         {
             var at = Math.Min(cut, terms.Length);
             var log = Logs.Of(terms[..at]);

@@ -114,7 +114,7 @@ public sealed class RaftMemberTests
     [Fact]
     public void What_a_member_prints_is_what_it_is_read_from() =>
         Gen.Select(Gen.String[Gen.Char["abcXYZ019._-"], 1, 64], Gen.String[Gen.Char["abcxyz"], 1, 20], Gen.Int[1, 65535])
-            .Sample((id, host, port) =>
+            .Seeded().Sample((id, host, port) =>
             {
                 var member = new RaftMember(new NodeId(id), host, port);
                 Assert.Equal(member, RaftMember.Parse(member.ToString()));
@@ -122,7 +122,7 @@ public sealed class RaftMemberTests
 
     [Fact]
     public void Any_text_is_a_member_or_refused_with_a_FormatException() =>
-        Gen.String[Gen.Char["n1=:. ,é0"], 0, 12].Sample(text =>
+        Gen.String[Gen.Char["n1=:. ,é0"], 0, 12].Seeded().Sample(text =>
         {
             var refusal = Record.Exception(() => RaftMember.Parse(text));
             Assert.True(refusal is null or FormatException, $"{refusal}");

@@ -38,7 +38,7 @@ public sealed class MajorityTests
 
     [Fact]
     public void The_reached_value_is_the_highest_that_counting_voters_confirms() =>
-        Gen.Long[0, 8].Array[1, 20].Sample(reached =>
+        Gen.Long[0, 8].Array[1, 20].Seeded().Sample(reached =>
         {
             var counted = reached.Where(v => 2 * reached.Count(other => other >= v) > reached.Length).Max();
             Assert.Equal(counted, Majority.Reached(reached));
@@ -46,7 +46,7 @@ public sealed class MajorityTests
 
     [Fact]
     public void The_values_given_stay_in_their_order() =>
-        Gen.Long[0, 8].Array[1, 20].Sample(reached =>
+        Gen.Long[0, 8].Array[1, 20].Seeded().Sample(reached =>
         {
             var before = reached.ToArray();
             Majority.Reached(reached);

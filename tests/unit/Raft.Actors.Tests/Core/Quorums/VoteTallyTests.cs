@@ -99,7 +99,7 @@ public sealed class VoteTallyTests
 
     [Fact]
     public void A_tally_equals_counting_the_first_answer_of_each_voter() =>
-        Gen.Select(Gen.Int[1, 6], Gen.Select(Gen.Int[1, 8], Gen.Bool).Array[0, 15]).Sample((voters, answers) =>
+        Gen.Select(Gen.Int[1, 6], Gen.Select(Gen.Int[1, 8], Gen.Bool).Array[0, 15]).Seeded().Sample((voters, answers) =>
         {
             var tally = new VoteTally([.. Enumerable.Range(1, voters).Select(Voter)]);
             foreach (var (voter, isVote) in answers)
@@ -121,7 +121,7 @@ public sealed class VoteTallyTests
     /// <summary>Election Safety (Raft, Figure 3): if each voter votes at most once (§5.2), at most one candidate wins.</summary>
     [Fact]
     public void Two_candidates_never_both_win_when_each_voter_votes_once() =>
-        Gen.Int[0, 2].Array[1, 9].Sample(choices =>
+        Gen.Int[0, 2].Array[1, 9].Seeded().Sample(choices =>
         {
             var voters = choices.Select((_, i) => Voter(i + 1)).ToArray();
             var (red, blue) = (new VoteTally(voters), new VoteTally(voters));

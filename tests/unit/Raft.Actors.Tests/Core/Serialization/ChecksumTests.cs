@@ -42,7 +42,7 @@ public sealed class ChecksumTests
     [Fact]
     public void A_run_of_damaged_bytes_is_read_as_a_damaged_event() =>
         Gen.Select(Gen.OneOf<RaftEvent>([.. Samples.Events]), Gen.Int[0, 200], Gen.Byte[1, 255].Array[1, 4])
-            .Sample((e, start, noise) =>
+            .Seeded().Sample((e, start, noise) =>
             {
                 var bytes = Bytes.Of(e);
                 for (var i = 0; i < noise.Length; i++) bytes[(start + i) % bytes.Length] ^= noise[i];

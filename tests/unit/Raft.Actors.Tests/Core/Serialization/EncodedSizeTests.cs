@@ -44,7 +44,7 @@ public sealed class EncodedSizeTests
 
     [Fact]
     public void The_bound_of_an_entry_covers_what_it_adds_to_a_message() =>
-        Gen.Select(GenEntry, GenEntry).Sample((first, second) =>
+        Gen.Select(GenEntry, GenEntry).Seeded().Sample((first, second) =>
         {
             var growth = Bytes.Of(new EntriesAppended([first, second])).Length - Bytes.Of(new EntriesAppended([first])).Length;
             Assert.InRange(growth, 0, second.EncodedBytes);
@@ -52,7 +52,7 @@ public sealed class EncodedSizeTests
 
     [Fact]
     public void The_bound_of_a_command_covers_what_it_adds_to_a_request() =>
-        Gen.Select(GenEntry, GenNumber).Sample((entry, id) =>
+        Gen.Select(GenEntry, GenNumber).Seeded().Sample((entry, id) =>
         {
             var proposal = new Proposal(id, entry.Command) { Origin = entry.Origin };
             Assert.InRange(

@@ -30,7 +30,7 @@ public sealed class RoundTripTests
     [Theory]
     [MemberData(nameof(TypeNames))]
     public void A_random_message_comes_back_as_it_was(string type) =>
-        RandomMessages.Of(RaftCodec.Types.Single(t => t.Name == type)).Sample(
+        RandomMessages.Of(RaftCodec.Types.Single(t => t.Name == type)).Seeded().Sample(
             message => Assert.Equal(Describe.Fully(message), Describe.Fully(Bytes.RoundTrip(message))),
             iter: 200,
             print: Describe.Fully);
@@ -106,7 +106,7 @@ public sealed class RoundTripTests
 
     [Fact]
     public void Random_bytes_are_a_message_or_refused_with_a_FormatException() =>
-        Gen.Select(Gen.OneOf<object>([.. Samples.All]), Gen.Byte.Array[0, 24]).Sample((sample, bytes) =>
+        Gen.Select(Gen.OneOf<object>([.. Samples.All]), Gen.Byte.Array[0, 24]).Seeded().Sample((sample, bytes) =>
         {
             var refusal = Record.Exception(() => Bytes.Read(bytes, Bytes.Serializer.Manifest(sample)));
             Assert.True(refusal is null or FormatException, $"{refusal}");

@@ -21,7 +21,7 @@ public sealed class DurationHistogramTests
 
     [Fact]
     public void Quantiles_are_never_too_low_and_an_eighth_too_high_at_the_most() =>
-        Gen.Long[0, 3_600_000_000].Array[1, 300].Sample(microseconds =>
+        Gen.Long[0, 3_600_000_000].Array[1, 300].Seeded().Sample(microseconds =>
         {
             var histogram = new DurationHistogram();
             foreach (var duration in microseconds) histogram.Add(TimeSpan.FromMicroseconds(duration));

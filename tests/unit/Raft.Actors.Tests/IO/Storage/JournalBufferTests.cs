@@ -160,7 +160,7 @@ public sealed class JournalBufferTests
     /// <summary>Each number is a change: a vote, a term, a truncation or a batch; sometimes the journal drains all.</summary>
     [Fact]
     public void Replaying_what_was_written_gives_the_state_that_the_changes_gave() =>
-        Gen.Select(Gen.Select(Gen.Int[0, 9], Gen.Int[0, 5]).Array[0, 30], Gen.Int[1, 4], Gen.Int[1, 200]).Sample(
+        Gen.Select(Gen.Select(Gen.Int[0, 9], Gen.Int[0, 5]).Array[0, 30], Gen.Int[1, 4], Gen.Int[1, 200]).Seeded().Sample(
             (changes, maxEntries, maxBytes) =>
             {
                 var (made, written) = (new Replay(), new Replay());

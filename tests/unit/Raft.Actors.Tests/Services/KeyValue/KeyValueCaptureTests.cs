@@ -20,7 +20,7 @@ public sealed class KeyValueCaptureTests
     {
         var keys = Gen.Int[0, 20].Select(i => $"k{i}");
         var writes = Gen.Select(keys, Gen.Bool).List[0, 12];
-        Gen.Select(writes, writes.List[1, 12], Gen.Int[1, 60]).Sample((before, meanwhile, partBytes) =>
+        Gen.Select(writes, writes.List[1, 12], Gen.Int[1, 60]).Seeded().Sample((before, meanwhile, partBytes) =>
         {
             var run = new KeyValueCaptureTests();
             run.Write(before);

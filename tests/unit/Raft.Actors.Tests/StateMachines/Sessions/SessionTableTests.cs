@@ -253,7 +253,7 @@ public sealed class SessionTableTests
     /// <summary>Two nodes, or one before and after a restart: the table is a function of the log.</summary>
     [Fact]
     public void The_same_log_gives_the_same_replies_on_every_node() =>
-        Gen.Int.Array[1, 60].Sample(draws =>
+        Gen.Int.Array[1, 60].Seeded().Sample(draws =>
         {
             var run = new TableRun();
             var replies = draws.Select(draw => Step(run, new Random(draw))?.ToString() ?? "none").ToArray();
