@@ -83,8 +83,10 @@ public sealed class ActorSimulation
     /// and a reminder with a delay comes later by the length of each outage.
     /// </summary>
     /// <param name="seeds">The seeds.</param>
+    /// <exception cref="ArgumentException">The range is empty.</exception>
     public ActorSimulation WithFailovers(SeedRange seeds)
     {
+        if (seeds.Count < 1) throw new ArgumentException($"The range {seeds} ends before it begins.", nameof(seeds));
         _failovers = seeds;
         return this;
     }

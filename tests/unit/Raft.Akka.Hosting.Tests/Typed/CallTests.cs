@@ -133,6 +133,10 @@ public sealed class CallTests
     });
 
     [Fact]
+    public void A_range_without_seeds_is_refused() =>
+        Assert.Throws<ArgumentException>(() => Simulate.Actors(_ => { }).WithFailovers(new SeedRange(5, 1)));
+
+    [Fact]
     public void Calls_and_messages_take_effect_once_through_failovers() =>
         Simulate.Actors(actors => actors.Add<Counter>().Groups = 2).WithFailovers(new SeedRange(1, 3)).Test(async test =>
         {
