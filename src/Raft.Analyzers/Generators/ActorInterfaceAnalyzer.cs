@@ -84,6 +84,15 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     {
         if (context.OwningSymbol is not IMethodSymbol method || !method.ContainingType.IsActorClass()) return;
         var operations = context.OperationBlocks.SelectMany(block => block.Descendants()).ToArray();
+        if (operations.Any(one => one is IInvocationOperation { TargetMethod.Name: "WhenAll" or "WhenAny" or "WhenEach" }))
+        {
+            foreach (var drawn in operations.Where(IsBranch).SelectMany(one => one.Descendants()).Where(Draws).Distinct())
+                context.ReportDiagnostic(Diagnostic.Create(
+                    InterfaceRules.Unrepeatable,
+                    drawn.Syntax.GetLocation(),
+                    $"Another parallel branch may get this value if {method.FullName()} runs again; draw it before they begin"));
+        }
+
         if (!operations.OfType<IInvocationOperation>().Any(AwaitsCommand)) return;
         foreach (var operation in operations)
         {
@@ -95,6 +104,13 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
                 + $"they got first; use {instead}"));
         }
     }
+
+    private static bool IsBranch(IOperation operation) =>
+        operation is IAnonymousFunctionOperation { Symbol.IsAsync: true } or ILocalFunctionOperation { Symbol.IsAsync: true };
+
+    private static bool Draws(IOperation operation) =>
+        ((operation as IInvocationOperation)?.TargetMethod ?? (operation as IPropertyReferenceOperation)?.Member) is
+        { Name: "NewGuid" or "Random" } member && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ActorContext");
 
     private static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
         && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();

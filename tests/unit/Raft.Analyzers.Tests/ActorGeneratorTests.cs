@@ -75,6 +75,10 @@ public sealed class ActorGeneratorTests
         $"{Cart} {{ public async Task<int> Sum() => 0; "
         + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
         "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() {{ var first = Context.NewGuid(); "
+        + "await Task.WhenAll(State.Select(async one => $\"{await Sum()} {first} {Context.NewGuid()}\")); } }",
+        "RAFT018: Another parallel branch may get this value if Cart.Add runs again")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Run(() => State.Add(1)); }} }}", "RAFT020: This task")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ var all = State; _ = Task.Run(() => all.Add(1)); }} }}", "RAFT020")]
     [InlineData(
