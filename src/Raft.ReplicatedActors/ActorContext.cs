@@ -82,7 +82,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     }
 
     /// <summary>Random numbers that repeat as <see cref="NewGuid"/> does. Never use them for secrets.</summary>
-    public Random Random => Command.Random;
+    public Random Random => Draw().Random;
 
     /// <summary>
     /// Returns a new id (RFC 9562, version 8), which is not secret. It repeats in a simulation, and when a handler that awaits
@@ -90,7 +90,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     public Guid NewGuid()
     {
-        var source = Command;
+        var source = Draw();
         lock (source) return source.NewGuid();
     }
 
@@ -233,6 +233,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
+    /// <summary>Whether the handler has used ids or random numbers.</summary>
+    internal bool HasDrawn { get; private set; }
+
     internal RecordedActions Recorded => _actions;
 
     /// <summary>The handler that is running; null in a unit test, and before the version upgrade.</summary>
@@ -270,6 +273,12 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         var recorded = Scope?.Record(action) ?? (IsReplayed ? new RecordedAction(action) : new UnitTestAction(action));
         recorded.IsOneWayCall = isOneWayCall;
         if (Scope is { IsEnded: true } || !_actions.TryAdd(recorded)) throw Ended();
+    }
+
+    private CommandContext Draw()
+    {
+        HasDrawn = true;
+        return Command;
     }
 
     /// <summary>A timer outlives the object that has started it, so it can call only what each object has.</summary>

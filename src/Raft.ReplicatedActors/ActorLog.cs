@@ -91,8 +91,8 @@ internal static partial class ActorLog
     [LoggerMessage(
         102,
         LogLevel.Warning,
-        "{Why} It counted as the same command and got the first answer. If it was another one, give each such call an "
-        + "idempotency key. This is logged once.")]
+        "{Why} with other arguments. That counted as the earlier command, and got its answer. Take ids and dates from Context, "
+        + "and store other changing values before they are sent. This is logged once.")]
     public static partial void ArgumentsDiffer(ILogger log, string why);
 
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>

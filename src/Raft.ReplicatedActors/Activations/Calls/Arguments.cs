@@ -1,34 +1,65 @@
-using System.Globalization;
+using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Text;
+using System.Text.Json;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>Hashes the arguments of a call, by which another run of the handler recognises the call.</summary>
 internal static class Arguments
 {
+    /// <summary>Further values share their hashes with earlier ones.</summary>
+    private const int MaxValues = 16;
+
+    /// <summary>Whether the hash of a value is that of a <see cref="Guid"/>.</summary>
+    public static bool IsId(uint value) => value % 2 == 1;
+
+    /// <summary>Returns a hash of the whole call.</summary>
     /// <param name="method">Names the receiver and the method.</param>
-    /// <param name="message">The serialized arguments. Dates are found only in JSON.</param>
-    /// <param name="isLeftOut">Says, for each date in turn, whether it may differ from run to run.</param>
-    public static UInt128 Hash(string method, ReadOnlySpan<byte> message, Predicate<DateTimeOffset> isLeftOut)
+    /// <param name="message">The serialized arguments. Single values are found only in JSON.</param>
+    /// <param name="replace">Returns, for each date in turn, what is hashed in its place; null to hash the date.</param>
+    /// <param name="values">Gets a hash of each value.</param>
+    public static UInt128 Hash(
+        string method, ReadOnlySpan<byte> message, Func<DateTimeOffset, long?> replace, IList<uint>? values)
     {
-        var (hash, start) = (new XxHash128(), 0);
+        var (hash, hashed, count) = (new XxHash128(), 0, 0);
+        var json = new Utf8JsonReader(message);
+        Span<byte> number = stackalloc byte[sizeof(long)];
         hash.Append(Encoding.UTF8.GetBytes(method));
-        foreach (var text in message.Split((byte)'"'))
+        while (message is [(byte)'{', ..] && TryRead(ref json))
         {
-            if (!IsDate(message[text], out var date) || !isLeftOut(date)) continue;
-            hash.Append(message[start..text.Start]);
-            start = text.End.Value;
+            var isText = json.TokenType == JsonTokenType.String;
+            if (!isText && json.TokenType is not (JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False)) continue;
+            scoped var value = json.ValueSpan;
+            if (isText && json.TryGetDateTimeOffset(out var date) && replace(date) is { } ticks)
+            {
+                BinaryPrimitives.WriteInt64LittleEndian(number, ticks);
+                value = number;
+                hash.Append(message[hashed..(int)json.TokenStartIndex]);
+                hash.Append(value);
+                hashed = (int)json.BytesConsumed;
+            }
+
+            if (values is null) continue;
+            var single = (XxHash32.HashToUInt32(value) << 1) | (isText && json.TryGetGuid(out _) ? 1u : 0);
+            if (count++ < MaxValues) values.Add(single);
+            else values[count % MaxValues] += single << 1;
         }
 
-        hash.Append(message[start..]);
+        hash.Append(message[hashed..]);
         return hash.GetCurrentHashAsUInt128();
     }
 
-    private static bool IsDate(ReadOnlySpan<byte> text, out DateTimeOffset date)
+    private static bool TryRead(ref Utf8JsonReader json)
     {
-        date = default;
-        return text is { Length: >= 19 and <= 33 } && text[4] == '-' && text[10] == 'T' && DateTimeOffset.TryParse(
-            Encoding.UTF8.GetString(text), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out date);
+        try
+        {
+            return json.Read();
+        }
+        catch (JsonException)
+        {
+            // The program has a codec of its own.
+            return false;
+        }
     }
 }

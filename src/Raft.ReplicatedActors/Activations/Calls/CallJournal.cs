@@ -14,8 +14,10 @@ internal sealed class CallJournal
     /// <summary>The journal of a callee travels in commands. Further answers stay in their groups until they expire.</summary>
     private const int MaxOutcomeBytes = 128 << 10;
 
+    /// <summary>The position of the entry for <see cref="WasMixedUp"/>.</summary>
+    private const ulong MixedUp = 0;
+
     private readonly SortedDictionary<ulong, AwaitedCall> _calls = [];
-    private readonly HashSet<ulong> _earlier;
     private readonly Dictionary<ByteString, AwaitedCall> _byContent = [];
     private long _bytes;
 
@@ -28,13 +30,24 @@ internal sealed class CallJournal
             if (call.Mark is { } mark) _byContent[mark.Content] = call;
         }
 
-        _earlier = [.. _calls.Keys];
+        WasMixedUp = _calls.ContainsKey(MixedUp);
     }
 
     public IEnumerable<AwaitedCall> All => _calls.Values;
 
-    /// <summary>Whether an earlier attempt has sent a command at a position.</summary>
-    public bool Has(string position) => _earlier.Contains(HashOf(position));
+    /// <summary>Whether an earlier attempt has mixed up its commands, so that those in the journal may be wrong.</summary>
+    public bool WasMixedUp { get; }
+
+    public void OnMixedUp() => _calls[MixedUp] = new AwaitedCall { Position = MixedUp };
+
+    /// <summary>Returns the commands of one method and receiver that may have had an effect, by their numbers.</summary>
+    public List<CallMark> MarksOf(Func<int, string> positionOf)
+    {
+        List<CallMark> marks = [];
+        for (var number = 1; _calls.TryGetValue(HashOf(positionOf(number)), out var call); number++)
+            if (call is { Mark: not null } and not { HasFailed: true, Awaited.Count: 0 }) marks.Add(call.Mark);
+        return marks;
+    }
 
     /// <summary>Returns the number under which an earlier attempt has sent a content, unless another has it now.</summary>
     public int? NumberOf(ByteString content) =>

@@ -12,18 +12,25 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// owner of that answer comes after all, the borrower was a new command, and is sent again. Thread-safe.
 /// </summary>
 /// <param name="job">The handler's job.</param>
-/// <param name="method">Names the receiver and the method.</param>
-/// <param name="findEarlier">Returns the number under which the journal has a content; null if it has none.</param>
-/// <param name="isNoted">Says whether the journal has a command under a number.</param>
-internal sealed class CommandMatcher(ActorJob job, string method, Func<ByteString, int?> findEarlier, Predicate<int> isNoted)
+/// <param name="positionOf">Names the receiver, the method and a number.</param>
+/// <param name="journal">What failed attempts have sent; null if the handler is not retried.</param>
+/// <param name="waitBriefly">Waits for a task, but not for long.</param>
+internal sealed class CommandMatcher(
+    ActorJob job, Func<int, string> positionOf, CallJournal? journal, Func<Task, Task> waitBriefly)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<UInt128, int> _occurrences = [];
-    private readonly Dictionary<ByteString, Command> _commands = [];
-
-    /// <summary>The commands that have borrowed an answer, by the content of its owner.</summary>
-    private readonly Dictionary<ByteString, Command> _borrowers = [];
+    private readonly Dictionary<ByteString, MatchedCommand> _commands = [];
     private readonly HashSet<int> _taken = [];
+
+    /// <summary>Who has borrowed an answer, and who waits to do so; by the content of the answer's owner.</summary>
+    private readonly Dictionary<ByteString, MatchedCommand> _borrowers = [];
+    private readonly Dictionary<ByteString, TaskCompletionSource> _arrivals = [];
+
+    /// <summary>The journal's commands that this run has not claimed, and the commands that wait for one of them.</summary>
+    private readonly List<CallMark> _unclaimed = journal?.MarksOf(positionOf) ?? [];
+    private readonly List<MatchedCommand> _unassigned = [];
+    private readonly TaskCompletionSource _allClaimed = new();
     private int _lowest = 1;
     private int _unrepaired;
 
@@ -31,21 +38,15 @@ internal sealed class CommandMatcher(ActorJob job, string method, Func<ByteStrin
     public bool IsReordered { get; private set; }
 
     /// <summary>Whether the handler has got an answer that has turned out not to be the one to its command.</summary>
-    public bool IsMisled => Volatile.Read(ref _unrepaired) > 0;
+    public bool IsMisled => _unrepaired > 0;
 
-    /// <summary>Whether a command has kept an answer that was given to other arguments.</summary>
-    public bool HasBorrowed
-    {
-        get
-        {
-            lock (_lock) return _borrowers.Count > 0;
-        }
-    }
+    public bool HasEqualCommands { get; private set; }
 
-    /// <summary>Whether this run has sent a command with a content.</summary>
-    public bool Has(ByteString content)
+    public bool HasBorrowed => _borrowers.Count > 0;
+
+    public IReadOnlyList<MatchedCommand> Commands()
     {
-        lock (_lock) return _commands.ContainsKey(content);
+        lock (_lock) return [.. _commands.Values];
     }
 
     /// <summary>Returns the answer to a command.</summary>
@@ -53,99 +54,123 @@ internal sealed class CommandMatcher(ActorJob job, string method, Func<ByteStrin
     /// <param name="send">Sends a command under the number in its mark, or answers it from the journal.</param>
     public async Task<Outcome> SendAsync(Call call, Func<Call, Task<Outcome>> send)
     {
-        var (command, borrower) = Begin(call);
-        var outcome = await PlaceAsync(command, call, send).ConfigureAwait(true);
-        if (borrower?.Borrowed is not var (unsent, seen)) return outcome;
-        var real = await PlaceAsync(borrower, unsent, send).ConfigureAwait(true);
-        if (!borrower.Owns(real) || IsSame(real, seen)) Interlocked.Decrement(ref _unrepaired);
+        var (command, borrower, arrival) = Begin(call);
+        var placing = PlaceAsync(command, call, send);
+        arrival?.SetResult();
+        if (_unclaimed.Count == 0) _allClaimed.TrySetResult();
+        var outcome = await placing.ConfigureAwait(true);
+        if (borrower is null) return outcome;
+        var real = await PlaceAsync(borrower, borrower.First!.Value.Call, send).ConfigureAwait(true);
+        lock (_lock) _unrepaired -= !borrower.Owns(real) || borrower.HasSeen(real) ? 1 : 0;
         return outcome;
     }
 
-    private static bool IsSame(Outcome one, Outcome other) =>
-        new Outcome(one) { Mark = null, Requester = other.Requester }.Equals(new Outcome(other) { Mark = null });
-
-    /// <summary>Returns the new command, and the one that has borrowed its answer.</summary>
-    private (Command Command, Command? Borrower) Begin(Call call)
+    /// <summary>Returns the new command, the one that has borrowed its answer, and what wakes those that would.</summary>
+    private (MatchedCommand Command, MatchedCommand? Borrower, TaskCompletionSource? Arrival) Begin(Call call)
     {
-        // A date with a fraction of a second is taken for a reading of a clock.
-        var hash = Arguments.Hash(
-            method, call.Message.Span, date => date.Ticks % TimeSpan.TicksPerSecond != 0 || date == job.UtcNow);
+        var mark = new CallMark();
+        var hash = Arguments.Hash(positionOf(0), call.Message.Span, OffsetOf, mark.Values);
 
         // An awaited command may itself come again under another id, and so with another identity.
         var scope = job.Call.Mark?.Content.ToBase64() ?? job.Identity;
         lock (_lock)
         {
             var occurrence = _occurrences[hash] = _occurrences.GetValueOrDefault(hash) + 1;
-            var content = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes($"{hash:x} {occurrence} {scope}")));
-            if (_borrowers.Remove(content, out var borrower)) Interlocked.Increment(ref _unrepaired);
-            return (_commands[content] = new Command(content), borrower);
+            HasEqualCommands |= occurrence > 1;
+            mark.Content = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes($"{hash:x} {occurrence} {scope}")));
+            if (_borrowers.Remove(mark.Content, out var borrower)) (borrower.Borrowed, _unrepaired) = (null, _unrepaired + 1);
+            _unclaimed.RemoveAll(earlier => earlier.Content == mark.Content);
+            _arrivals.Remove(mark.Content, out var arrival);
+            return (_commands[mark.Content] = new MatchedCommand(mark), borrower, arrival);
         }
     }
 
-    private async Task<Outcome> PlaceAsync(Command command, Call call, Func<Call, Task<Outcome>> send)
+    /// <summary>A date that has the same fraction of a second as the handler's own derives from it, and moves with it.</summary>
+    private long? OffsetOf(DateTimeOffset date) => (date - job.UtcNow).Ticks is var offset
+        && (offset == 0 || (offset % TimeSpan.TicksPerSecond == 0 && date.Ticks % TimeSpan.TicksPerSecond != 0)) ? offset : null;
+
+    private async Task<Outcome> PlaceAsync(MatchedCommand command, Call call, Func<Call, Task<Outcome>> send)
     {
-        // The owner of an entry in the journal may be the next of several branches that begin together.
-        if (findEarlier(command.Content) is null && isNoted(Lowest())) await Task.Yield();
-        while (true)
+        if (_unclaimed.Count > 0 && journal!.NumberOf(command.Mark.Content) is null)
+            await AssignAsync(command).ConfigureAwait(true);
+        for (; ; IsReordered = true)
         {
-            var outcome = await (command.Sending = SendOnceAsync(command, call, send)).ConfigureAwait(true);
+            call.Mark = new CallMark(command.Mark) { Number = TakeNumber(command) };
+            var outcome = await (command.Sending = SendOnceAsync(call, send)).ConfigureAwait(true);
             command.Sending = null;
             if (command.Owns(outcome)) return outcome;
-            Command? owner;
+            await AwaitOwnerAsync(outcome.Mark.Content).ConfigureAwait(true);
+            MatchedCommand? owner;
             lock (_lock)
             {
                 if (!_commands.TryGetValue(outcome.Mark.Content, out owner) && _borrowers.TryAdd(outcome.Mark.Content, command))
                 {
-                    command.Borrowed ??= (call, outcome);
+                    (command.Borrowed, command.First) = (outcome, command.First ?? (call, outcome));
                     return outcome;
                 }
             }
 
             // The owner gives back the number that it has tried, which may have the answer of this command.
-            IsReordered = true;
             await (owner?.Sending ?? Task.CompletedTask)
                 .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task<Outcome> SendOnceAsync(Command command, Call call, Func<Call, Task<Outcome>> send)
+    /// <summary>Waits for the commands of other branches, and gives each number that is left to the most similar one.</summary>
+    private async Task AssignAsync(MatchedCommand command)
     {
-        var earlier = findEarlier(command.Content);
-        int number;
-        lock (_lock) _taken.Add(number = earlier ?? Lowest());
-        call.Mark = new CallMark { Content = command.Content, Number = number };
-        var outcome = await send(call).ConfigureAwait(true);
-        if (!outcome.IsMovedFrom(call.Mark)) return outcome;
+        lock (_lock) _unassigned.Add(command);
+        await waitBriefly(_allClaimed.Task).ConfigureAwait(true);
         lock (_lock)
         {
-            _taken.Remove(number);
-            _taken.Add(outcome.Mark.Number);
-            (_lowest, IsReordered) = (Math.Min(_lowest, number), true);
-        }
+            for (; _unclaimed is [var earlier, ..] && _unassigned.Count > 0; _unclaimed.RemoveAt(0))
+            {
+                if (!_taken.Add(earlier.Number)) continue;
+                var heir = _unassigned.MaxBy(one => one.SharedWith(earlier))!;
+                heir.Assigned = earlier.Number;
+                _unassigned.Remove(heir);
+            }
 
-        return outcome;
+            _unassigned.Clear();
+        }
     }
 
-    /// <summary>Returns the lowest number that no command of this run has.</summary>
-    private int Lowest()
+    private int TakeNumber(MatchedCommand command)
     {
         lock (_lock)
         {
             while (_taken.Contains(_lowest)) _lowest++;
-            return _lowest;
+            var number = journal?.NumberOf(command.Mark.Content) ?? command.Assigned ?? _lowest;
+            command.Assigned = null;
+            _taken.Add(number);
+            return number;
         }
     }
 
-    private sealed class Command(ByteString content)
+    /// <summary>Gives the run's other branches time to send a command.</summary>
+    private Task AwaitOwnerAsync(ByteString content)
     {
-        public ByteString Content => content;
+        TaskCompletionSource? arrival;
+        lock (_lock)
+        {
+            if (_commands.ContainsKey(content)) return Task.CompletedTask;
+            if (!_arrivals.TryGetValue(content, out arrival)) arrival = _arrivals[content] = new TaskCompletionSource();
+        }
 
-        public Task<Outcome>? Sending { get; set; }
+        return waitBriefly(arrival.Task);
+    }
 
-        /// <summary>The command and the answer that the handler has got for it, if that was another command's.</summary>
-        public (Call Call, Outcome Seen)? Borrowed { get; set; }
+    private async Task<Outcome> SendOnceAsync(Call call, Func<Call, Task<Outcome>> send)
+    {
+        var outcome = await send(call).ConfigureAwait(true);
+        if (!outcome.IsMovedFrom(call.Mark)) return outcome;
+        lock (_lock)
+        {
+            _taken.Remove(call.Mark.Number);
+            _taken.Add(outcome.Mark.Number);
+            (_lowest, IsReordered) = (Math.Min(_lowest, call.Mark.Number), true);
+        }
 
-        /// <summary>An earlier release does not say whom it answers.</summary>
-        public bool Owns(Outcome outcome) => outcome.Mark is null || outcome.Mark.Content == Content;
+        return outcome;
     }
 }

@@ -34,7 +34,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     /// <summary>Only for the handler of a command.</summary>
     private RepeatableCalls Repeatable => _repeatable
-        ?? LazyInitializer.EnsureInitialized(ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen));
+        ?? LazyInitializer.EnsureInitialized(ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, PauseAsync));
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => job.Host.Calls() as IActorClient
@@ -86,9 +86,21 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         if (job is ActorJob { MayBeRetried: true }) Repeatable.Queries.OnFailed(failure);
     }
 
+    /// <summary>
+    /// The handler has returned. Which of its one-way calls were sent ahead can depend on the order of parallel branches, so
+    /// those that an earlier run may have sent must not leave with the commit again.
+    /// </summary>
+    public async ValueTask SendRemainingAsync()
+    {
+        if (job is not ActorJob { Transaction: null, Recorded.Count: > 0 } sender
+            || (sender.EarlierQueries is null && job.Call.Awaited.Count == 0))
+            return;
+        await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
+    }
+
     /// <summary>The handler has returned or refused. Returns why it fails instead; null if it does not.</summary>
     public ActorDefinitionException? FindMistake() => Volatile.Read(ref _repeatable)?.FindMistake() is { } why
-        ? new ActorDefinitionException($"{job.Call.Kind}.{job.Signature} {why}. Its state is unchanged, but those commands stay.")
+        ? new ActorDefinitionException($"{job.Call.Kind}.{job.Signature} {why} The awaited commands stay in effect.")
         : null;
 
     /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
@@ -126,7 +138,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     private MessageOrder OrderOf(ActorJob sender) => LazyInitializer.EnsureInitialized(ref _order, () => new MessageOrder(
         sender,
-        message => CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None),
+        message =>
+        {
+            if (sender.Transaction is null) Repeatable.OnSendingAhead(message);
+            return CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None);
+        },
         async time =>
         {
             _obstacle = "Its call waited for earlier messages to the same actor.";

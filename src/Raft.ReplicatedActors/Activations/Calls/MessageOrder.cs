@@ -25,7 +25,18 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
 
     /// <summary>Ends when a command to an actor can be sent.</summary>
     /// <param name="receiver">The key of that actor.</param>
-    public async Task WaitAsync(string receiver)
+    public Task WaitAsync(string receiver) => WaitAsync(receiver, one => one.IsOneWayCall);
+
+    /// <summary>Sends some of the handler's one-way calls now, each with those before it to the same actor.</summary>
+    public async Task SendAheadAsync(Predicate<Call> isChosen)
+    {
+        var chosen = job.Recorded!.Copy().Cast<WrittenAction>()
+            .Where(one => one is { IsOneWayCall: true, IsSent: false } && isChosen(one.Effect!.Call)).ToHashSet();
+        foreach (var receiver in chosen.Select(one => ActorKey.Of(one.Effect!.Call.Kind, one.Effect.Call.Name)).Distinct())
+            await WaitAsync(receiver, chosen.Contains).ConfigureAwait(true);
+    }
+
+    private async Task WaitAsync(string receiver, Predicate<WrittenAction> mustLeave)
     {
         WrittenAction[] earlier = [.. job.Recorded?.Copy().Cast<WrittenAction>().Where(one => IsFor(one, receiver)) ?? []];
         var (turn, previous) = (new TaskCompletionSource(), Task.CompletedTask);
@@ -37,7 +48,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             // The delivery may be waiting for an actor that the transaction holds.
             if (job.Transaction is not null && job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
             await AwaitOutboxAsync(receiver).ConfigureAwait(true);
-            foreach (var message in earlier.Take(Array.FindLastIndex(earlier, one => one.IsOneWayCall) + 1))
+            foreach (var message in earlier.Take(Array.FindLastIndex(earlier, mustLeave) + 1))
                 await SendAsync(message, receiver).ConfigureAwait(true);
         }
         finally

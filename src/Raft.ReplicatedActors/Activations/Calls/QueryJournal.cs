@@ -32,6 +32,7 @@ internal sealed class QueryJournal
 
     /// <summary>The keys of the actors that this run has asked, by <see cref="AwaitedCall.Method"/>.</summary>
     private readonly Dictionary<ulong, string> _receivers = [];
+    private readonly HashSet<ulong> _questions = [];
     private readonly long _now;
     private readonly List<AwaitedCall> _new = [];
 
@@ -51,6 +52,9 @@ internal sealed class QueryJournal
         (_bytes, _now) = (_earlier.Values.Sum(query => (long)query.Outcome.Length), now.UtcTicks);
     }
 
+    /// <summary>Whether this run has asked the same twice, apart from dates.</summary>
+    public bool HasEqualQueries { get; private set; }
+
     /// <summary>
     /// Returns a query's entry, which has an outcome if an earlier run has left one. A date in the arguments counts as the same
     /// if it has moved by exactly as much as the handler's own date.
@@ -61,13 +65,14 @@ internal sealed class QueryJournal
         var entry = new AwaitedCall { Method = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(method)) };
         entry.Question = (ulong)Arguments.Hash(method, query.Message.Span, date =>
         {
-            if (entry.Dates.Count == MaxDates) return false;
+            if (entry.Dates.Count == MaxDates) return null;
             entry.Dates.Add(date.UtcTicks);
             entry.AskedAt = _now;
-            return true;
-        });
+            return 0;
+        }, values: null);
         lock (_lock)
         {
+            HasEqualQueries |= _questions.Count < MaxQueries && !_questions.Add(entry.Question);
             var known = Take(entry, mayHaveMoved: false) ?? Take(entry, mayHaveMoved: true);
             RequireSameCourse(known is not null || !_earlier.ContainsKey(Overflow));
             if (known is not null || _earlier.Count + _new.Count > MaxQueries) return known ?? entry;

@@ -9,7 +9,8 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <summary>Gives the calls of one run of a command's handler the ids and answers of its other runs. Thread-safe.</summary>
 /// <param name="job">The handler's job.</param>
 /// <param name="requireOpen">Throws if the job has ended.</param>
-internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
+/// <param name="pause">Waits.</param>
+internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<TimeSpan, CancellationToken, Task> pause)
 {
     /// <summary>The number of commands that one handler can await.</summary>
     public const int MaxCommands = 10_000;
@@ -19,6 +20,8 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
     private readonly Dictionary<(string Key, string Type), CommandMatcher> _matchers = [];
     private readonly CallJournal? _journal =
         job.MayBeRetried ? new CallJournal(job.Call.Awaited.Where(call => !call.HasAnswerHash)) : null;
+    private readonly Dictionary<(string Key, string Type), (AwaitedCall? Note, bool IsMade)> _sentAhead = [];
+    private readonly OwnerWait _wait = new(job, pause);
     private QueryJournal? _queries;
     private Task _saved = Task.CompletedTask;
 
@@ -42,25 +45,46 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
     /// <summary>The handler has returned or refused. Returns why that must not be committed; null if it may be.</summary>
     public string? FindMistake()
     {
-        KeyValuePair<(string Key, string Type), CommandMatcher>[] all;
-        lock (_lock) all = [.. _matchers];
-        foreach (var ((key, type), matcher) in all)
+        lock (_lock)
         {
-            if (matcher.IsMisled)
-                return $"ran again, and a {type} to {key} that its earlier run had not sent got the answer to another one";
-            if (matcher.HasBorrowed)
-                job.Scheduler.OnArgumentsDiffer(
-                    $"{job.Call.Kind}.{job.Signature} ran again and sent {type} with other arguments.");
-        }
+            var borrower = _matchers.FirstOrDefault(one => one.Value.HasBorrowed || one.Value.IsMisled).Key;
+            if (borrower.Type is not null && IsMixedUp())
+            {
+                _journal?.OnMixedUp();
+                return $"ran again, and its calls of {borrower.Type} on {borrower.Key} got mixed up with earlier ones. "
+                    + "Work out their arguments before parallel branches begin, so that each run has the same.";
+            }
 
-        foreach (var (key, next) in _queries?.Replaced() ?? [])
+            foreach (var (key, next) in _queries?.Replaced() ?? [])
+            {
+                var sent = _matchers.Where(one => one.Key.Key == key).SelectMany(one => one.Value.Commands()).ToList();
+                if (sent.Exists(one => one.HasChanged)
+                    || (next is not null && !sent.Exists(one => (one.Borrowed?.Mark ?? one.Mark).Content == next.Content)))
+                    return $"ran again, asked {key} with other arguments than before, and then sent it other commands. "
+                        + "Give its queries the same arguments in each run.";
+            }
+
+            if (borrower.Type is not null)
+                job.Scheduler.OnArgumentsDiffer($"{job.Call.Kind}.{job.Signature} ran again and sent {borrower.Type}");
+            return null;
+        }
+    }
+
+    /// <summary>Whether an earlier run has sent a one-way call of the same method and receiver ahead of its commit.</summary>
+    public bool WasSentAhead(Call message)
+    {
+        lock (_lock) return SentAhead(message).Note is { HasAnswerHash: true };
+    }
+
+    /// <summary>A one-way call is about to leave ahead of the commit. That is saved like the answer to a query.</summary>
+    public void OnSendingAhead(Call message)
+    {
+        lock (_lock)
         {
-            var matchers = all.Where(one => one.Key.Key == key).Select(one => one.Value);
-            if (matchers.Any(one => one.HasBorrowed) || (next is not null && !matchers.Any(one => one.Has(next.Content))))
-                return $"ran again, asked {key} with other arguments than before, and then did not repeat its commands to it";
+            if (SentAhead(message) is not ({ HasAnswerHash: false } note, IsMade: false)) return;
+            Queries.End(note, Outcomes.Done(default));
+            _sentAhead[MethodOf(message)] = (note, IsMade: true);
         }
-
-        return null;
     }
 
     /// <summary>Returns a query's entry; null for a tick, which runs once, and an activation, which other runs lack.</summary>
@@ -82,20 +106,17 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
     /// </summary>
     public CommandMatcher MatcherOf(Call call)
     {
-        var (key, type) = (ActorKey.Of(call.Kind, call.Name), TypeOf(call));
+        var method = MethodOf(call);
         lock (_lock)
-            return _matchers.GetValueOrDefault((key, type)) ?? (_matchers[(key, type)] = new CommandMatcher(
-                job,
-                PositionOf(call, number: 0),
-                content => _journal?.NumberOf(content),
-                number => _journal?.Has(PositionOf(call, number)) == true));
+            return _matchers.GetValueOrDefault(method) ?? (_matchers[method] = new CommandMatcher(
+                job, number => PositionOf(method, number), _journal, arrival => _wait.WaitAsync(method.Type, arrival)));
     }
 
     /// <summary>Gives a command the id of the number in its mark.</summary>
     /// <returns>The index of the command among those sent, and its entry in the journal if the handler has one.</returns>
     public (int? Index, AwaitedCall? Noted) Register(Call call)
     {
-        var (position, slot) = (PositionOf(call, call.Mark.Number), job.Catalog.SlotOf(call.Kind, call.Name));
+        var (position, slot) = (PositionOf(MethodOf(call), call.Mark.Number), job.Catalog.SlotOf(call.Kind, call.Name));
         call.CallerSlot = job.Slot;
         lock (_lock)
         {
@@ -122,7 +143,8 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
         lock (_lock)
         {
             if (job.IsEnded) return;
-            if (noted is not null && outcome.IsMovedFrom(call.Mark) && PositionOf(call, outcome.Mark.Number) is var position)
+            if (noted is not null && outcome.IsMovedFrom(call.Mark)
+                && PositionOf(MethodOf(call), outcome.Mark.Number) is var position)
                 (noted.Mark, noted) = (null, _journal!.Begin(position, IdOf(position), outcome.Mark));
             var isNeeded = noted is not null && !_journal!.End(noted, outcome);
             if (index is { } at) _sent[at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
@@ -131,14 +153,22 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen)
 
     private string TypeOf(Call call) => job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
 
-    private string PositionOf(Call call, int number)
-    {
-        var (key, type) = (ActorKey.Of(call.Kind, call.Name), TypeOf(call));
-        return $"{number} {job.Key.Length} {key.Length} {type.Length} {job.Key}{key}{type}";
-    }
+    private (string Key, string Type) MethodOf(Call call) => (ActorKey.Of(call.Kind, call.Name), TypeOf(call));
+
+    private string PositionOf((string Key, string Type) method, int number) =>
+        $"{number} {job.Key.Length} {method.Key.Length} {method.Type.Length} {job.Key}{method.Key}{method.Type}";
 
     private ByteString IdOf(string position) =>
         ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + job.Identity)));
+
+    private bool IsMixedUp() => _journal is { WasMixedUp: true } || _matchers.Values.Any(matcher => matcher.IsMisled)
+        || BorrowCheck.FindsMixUp(
+            [.. _matchers.Values.Select(matcher => matcher.Commands())],
+            job.HasDrawn || _queries is { HasEqualQueries: true } || _matchers.Values.Any(one => one.HasEqualCommands));
+
+    private (AwaitedCall? Note, bool IsMade) SentAhead(Call message) => _sentAhead.TryGetValue(MethodOf(message), out var known)
+        ? known
+        : _sentAhead[MethodOf(message)] = (BeginQuery(new Call(message) { Message = ByteString.Empty }), IsMade: false);
 
     private AwaitedCall Journal(Call call, string position)
     {

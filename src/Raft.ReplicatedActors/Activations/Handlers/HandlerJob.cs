@@ -124,6 +124,8 @@ internal abstract class HandlerJob(
     /// <summary>Once the job has ended: whether the handler may have seen the date.</summary>
     public bool HadContext => Handler.NeedsContext || (_context is not null && _context != Unused);
 
+    public bool HasDrawn => Volatile.Read(ref _context) is { HasDrawn: true };
+
     public DateTimeOffset UtcNow { get; set; }
 
     /// <summary>The actor that the handler sees; null if it does not exist.</summary>
@@ -317,8 +319,10 @@ internal abstract class HandlerJob(
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
         instance.TakeInherited();
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
-        return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
+        var result = await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
             .ConfigureAwait(true);
+        if (Calls is { } calls) await calls.SendRemainingAsync().ConfigureAwait(true);
+        return result;
     }
 
     private async Task RunActivationAsync(ActorInstance instance)

@@ -29,6 +29,7 @@ public sealed class CallTests : WorkerTests
 
         Bank.Restart();
         OpenGate();
+        Pass(TimeSpan.FromSeconds(1));
 
         Assert.Equal((2, $"{sent[0]} 2 3", 3), (sent.Count, Now(call), CountOf("bob")));
     }

@@ -5,6 +5,8 @@ namespace Raft.ReplicatedActors.Tests.Deciding;
 /// <summary>Handlers that run again, and whose calls then come in another order or with other arguments.</summary>
 public sealed class ReorderedCallTests : WorkerTests
 {
+    private static readonly TimeSpan OwnerWait = TimeSpan.FromSeconds(1);
+
     private int _runs;
 
     [Fact]
@@ -55,6 +57,7 @@ public sealed class ReorderedCallTests : WorkerTests
 
         Node.FailOver();
         OpenGate();
+        Pass(OwnerWait);
 
         Assert.Equal(("done", "acdb"), (Now(call), TextOf("bob")));
     }
@@ -68,7 +71,8 @@ public sealed class ReorderedCallTests : WorkerTests
             return _runs == 1 ? throw new IOException() : "";
         });
 
-        Pass(TimeSpan.FromMinutes(1));
+        Pass(TimeSpan.FromSeconds(2));
+        Pass(OwnerWait);
         Assert.Equal((2, ""), (_runs, TextOf("ann")));
         Pass(TimeSpan.FromMinutes(1));
 
@@ -87,9 +91,10 @@ public sealed class ReorderedCallTests : WorkerTests
 
         Node.FailOver();
         OpenGate();
+        Pass(OwnerWait);
 
         Assert.Equal(("abx", "xab"), (Now(call), TextOf("bob")));
-        Assert.Contains("sent Note with other arguments", Assert.Single(Bank.Warnings), StringComparison.Ordinal);
+        Assert.Contains("ran again and sent Note", Assert.Single(Bank.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -107,8 +112,148 @@ public sealed class ReorderedCallTests : WorkerTests
         Pass(TimeSpan.FromSeconds(1));
         Node.FailOver();
         OpenGate();
+        Pass(OwnerWait);
 
         Assert.Equal(("ab", "ba"), (Now(call), TextOf("bob")));
+    }
+
+    [Fact]
+    public void Commands_that_differ_only_in_a_date_are_different_commands()
+    {
+        Pass(TimeSpan.FromMilliseconds(250));
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            int[] days = ++_runs == 1 ? [8] : [1, 8];
+            await Task.WhenAll(days.Select(day =>
+                context.Get<Worker>("bob").AskAsync(new Note("x", context.UtcNow.AddDays(day)))));
+            await Gate.Task;
+            return "done";
+        });
+
+        Pass(TimeSpan.FromMilliseconds(1500));
+        Node.FailOver();
+        OpenGate();
+
+        Assert.Equal("done", Now(call));
+        Assert.Equal(["note of day 9", "note of day 2"], Scripts.Seen.Where(seen => seen.StartsWith('n')));
+    }
+
+    [Fact]
+    public void A_command_waits_for_a_slower_branch_instead_of_taking_its_answer()
+    {
+        var slow = new TaskCompletionSource();
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            var first = ++_runs == 1 ? Task.FromResult("") : Note(context, "a");
+            if (_runs == 2) await slow.Task;
+            var second = await Note(context, "b");
+            await Gate.Task;
+            return await first + second;
+        });
+
+        Node.FailOver();
+        Pass(OwnerWait / 2);
+        slow.SetResult();
+        OpenGate();
+
+        Assert.Equal(("ab", "ba"), (Now(call), TextOf("bob")));
+    }
+
+    [Fact]
+    public async Task In_a_retry_a_command_with_a_new_id_takes_the_place_of_the_most_similar_one()
+    {
+        await SendAsync(async (state, context) =>
+        {
+            var answers = await Task.WhenAll(
+                (++_runs == 1 ? "ca" : "abc").Select(item => Note(context, $"{item}", Guid.NewGuid())));
+            return _runs == 1 ? throw new IOException() : state.Text = string.Concat(answers);
+        });
+
+        Pass(TimeSpan.FromSeconds(2));
+        Pass(OwnerWait);
+
+        Assert.Equal((2, "cab", "abc"), (_runs, TextOf("bob"), TextOf("ann")));
+    }
+
+    [Theory]
+    [InlineData("new ids")]
+    [InlineData("ids of the context")]
+    [InlineData("answers to equal calls")]
+    public void A_run_fails_if_its_branches_have_taken_each_others_places(string arguments)
+    {
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            await Task.WhenAll((++_runs == 1 ? "b" : "ab").Select(async item => await Note(context, $"{item}", arguments switch
+            {
+                "new ids" => Guid.NewGuid(),
+                "ids of the context" => context.NewGuid(),
+                _ => new Guid(await context.Get<Worker>("dan").AskAsync(new Add(1)), 0, 0, new byte[8]),
+            })));
+            await Gate.Task;
+            return "done";
+        });
+
+        Node.FailOver();
+        OpenGate();
+        Pass(OwnerWait);
+
+        Assert.Contains("calls of Note on Worker/bob got mixed up", Thrown<ActorFailedException>(call), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_attempt_commits_what_a_misled_one_has_passed_on()
+    {
+        await SendAsync(async (state, context) =>
+        {
+            foreach (var item in ++_runs == 1 ? "b" : "ab")
+                await context.Get<Worker>($"{item}").TellAsync(new Append(await Note(context, $"{item}")));
+            return _runs == 1 ? throw new IOException() : state.Text = "done";
+        });
+
+        for (var i = 0; i < 20; i++) Pass(OwnerWait);
+
+        Assert.Equal((true, "b", ""), (_runs > 3, TextOf("a"), TextOf("ann")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_one_way_call_that_an_earlier_run_has_sent_ahead_does_not_leave_with_the_commit_again(bool failsOver)
+    {
+        await SendAsync(
+            async (_, context) =>
+            {
+                void OneWay() => context.Add(new TellActor(typeof(Worker), "bob", new Append("a")), isOneWayCall: true);
+                if (++_runs == 1) OneWay();
+                await Note(context, "b");
+                if (_runs == 1) await (failsOver ? Gate.Task : throw new IOException());
+                OneWay();
+                return "";
+            },
+            isInterrupted: failsOver);
+
+        Pass(TimeSpan.FromSeconds(2));
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, "ab"), (_runs, TextOf("bob")));
+    }
+
+    [Fact]
+    public void A_run_that_only_has_a_new_id_in_its_query_and_its_command_succeeds()
+    {
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            await context.Get<Worker>("bob").AskAsync(new GetLength(Serial: ++_runs));
+            await Note(context, "a", Guid.NewGuid());
+            await Gate.Task;
+            return "done";
+        });
+
+        Node.FailOver();
+        OpenGate();
+        Pass(OwnerWait);
+
+        Assert.Equal(("done", "a"), (Now(call), TextOf("bob")));
     }
 
     [Fact]
@@ -144,6 +289,7 @@ public sealed class ReorderedCallTests : WorkerTests
         Node.ForgetLastCommand();
         Node.FailOver();
         OpenGate();
+        Pass(OwnerWait);
 
         Assert.Equal(("daneve", 1, 1), (Now(call), CountOf("dan"), CountOf("eve")));
     }
@@ -185,13 +331,15 @@ public sealed class ReorderedCallTests : WorkerTests
 
         Node.FailOver();
         OpenGate();
+        Pass(OwnerWait);
 
         var answer = succeeds ? Now(call) : Thrown<ActorFailedException>(call);
         Assert.Contains(succeeds ? "done" : "asked Worker/bob with other arguments", answer, StringComparison.Ordinal);
         Assert.Equal("a", TextOf("bob"));
     }
 
-    private static Task<string> Note(ActorContext context, string item) => context.Get<Worker>("bob").AskAsync(new Note(item));
+    private static Task<string> Note(ActorContext context, string item, Guid id = default) =>
+        context.Get<Worker>("bob").AskAsync(new Note(item, Id: id));
 
     private string TextOf(string name) => Now(Get(name).AskAsync(new Look(Script((state, _) => Task.FromResult(state.Text)))));
 

@@ -16,7 +16,7 @@ public sealed record Tag(Guid Id) : ICommand<Guid>;
 
 public sealed record Append(string Text) : ICommand;
 
-public sealed record Note(string Text, DateTimeOffset At = default) : ICommand<string>;
+public sealed record Note(string Text, DateTimeOffset At = default, Guid Id = default) : ICommand<string>;
 
 public sealed record GetLength(DateTimeOffset From = default, DateTimeOffset To = default, int Serial = 0) : IQuery<int>;
 
@@ -71,6 +71,7 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
 
     public string Handle(Note note)
     {
+        scripts.Seen.Add($"note of day {note.At.Day}");
         State.Text += note.Text;
         return note.Text;
     }
