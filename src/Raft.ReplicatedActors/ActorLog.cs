@@ -88,12 +88,8 @@ internal static partial class ActorLog
     [LoggerMessage(101, LogLevel.Warning, "{Why} This is logged once.")]
     public static partial void FieldsReset(ILogger log, string why);
 
-    [LoggerMessage(
-        102,
-        LogLevel.Warning,
-        "{Why} with other arguments. That counted as the earlier command, and got its answer. Take ids and dates from Context, "
-        + "and store other changing values before they are sent. This is logged once.")]
-    public static partial void ArgumentsDiffer(ILogger log, string why);
+    [LoggerMessage(102, LogLevel.Warning, "{Handler} of {Actor} ran again and {Why}. Check the data of its receivers.")]
+    public static partial void RunDiffers(ILogger log, string actor, string handler, string why);
 
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)

@@ -8,8 +8,8 @@ internal static class BorrowCheck
 {
     /// <summary>Whether a command was lost or doubled, or the handler has got an answer or a value of another branch.</summary>
     /// <param name="methods">The run's commands, by receiver and method.</param>
-    /// <param name="dependsOnOrder">Whether the run has made equal calls or drawn ids, whose results go by order.</param>
-    public static bool FindsMixUp(IReadOnlyList<IReadOnlyList<MatchedCommand>> methods, bool dependsOnOrder)
+    /// <param name="hasDrawn">Whether the run has drawn ids or random numbers, which its branches get by order.</param>
+    public static bool FindsMixUp(IReadOnlyList<IReadOnlyList<MatchedCommand>> methods, bool hasDrawn)
     {
         var earlierValues = new Dictionary<MatchedCommand, IEnumerable<uint>>();
         foreach (var commands in methods)
@@ -25,7 +25,7 @@ internal static class BorrowCheck
 
         // Other values, such as prices, may turn up in another command by chance.
         var left = earlierValues.SelectMany(pair => pair.Value.Except(pair.Key.Mark.Values))
-            .Where(value => dependsOnOrder || Arguments.IsId(value)).ToHashSet();
+            .Where(value => hasDrawn || Arguments.IsId(value)).ToHashSet();
         return methods.SelectMany(commands => commands)
             .Any(command => command.Mark.Values.Except(earlierValues.GetValueOrDefault(command) ?? []).Any(left.Contains));
     }

@@ -49,6 +49,11 @@ internal sealed class CallJournal
         return marks;
     }
 
+    /// <summary>Whether an earlier attempt had a result for a command that is not among those of this one.</summary>
+    public bool HasMoreThan(IEnumerable<MatchedCommand> commands) => _byContent.Count > 0 && _byContent.Keys
+        .Except(commands.Select(command => command.Repeats))
+        .Any(content => NumberOf(content) is not null && Outcome.Parser.ParseFrom(_byContent[content].Outcome).HasResult);
+
     /// <summary>Returns the number under which an earlier attempt has sent a content, unless another has it now.</summary>
     public int? NumberOf(ByteString content) =>
         _byContent.GetValueOrDefault(content)?.Mark is { } mark && mark.Content == content ? mark.Number : null;

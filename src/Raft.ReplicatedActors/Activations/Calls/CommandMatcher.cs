@@ -23,6 +23,9 @@ internal sealed class CommandMatcher(
     private readonly Dictionary<ByteString, MatchedCommand> _commands = [];
     private readonly HashSet<int> _taken = [];
 
+    /// <summary>The numbers under which commands have found their answers while they tried other ones.</summary>
+    private readonly HashSet<int> _found = [];
+
     /// <summary>Who has borrowed an answer, and who waits to do so; by the content of the answer's owner.</summary>
     private readonly Dictionary<ByteString, MatchedCommand> _borrowers = [];
     private readonly Dictionary<ByteString, TaskCompletionSource> _arrivals = [];
@@ -166,7 +169,8 @@ internal sealed class CommandMatcher(
         if (!outcome.IsMovedFrom(call.Mark)) return outcome;
         lock (_lock)
         {
-            _taken.Remove(call.Mark.Number);
+            _found.Add(outcome.Mark.Number);
+            if (!_found.Contains(call.Mark.Number)) _taken.Remove(call.Mark.Number);
             _taken.Add(outcome.Mark.Number);
             (_lowest, IsReordered) = (Math.Min(_lowest, call.Mark.Number), true);
         }

@@ -23,6 +23,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private volatile string? _obstacle;
     private RepeatableCalls? _repeatable;
     private MessageOrder? _order;
+    private int _open;
+    private volatile bool _isParallel;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
@@ -99,7 +101,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     }
 
     /// <summary>The handler has returned or refused. Returns why it fails instead; null if it does not.</summary>
-    public ActorDefinitionException? FindMistake() => Volatile.Read(ref _repeatable)?.FindMistake() is { } why
+    public ActorDefinitionException? FindMistake() => Volatile.Read(ref _repeatable)?.FindMistake(_isParallel) is { } why
         ? new ActorDefinitionException($"{job.Call.Kind}.{job.Signature} {why} The awaited commands stay in effect.")
         : null;
 
@@ -117,6 +119,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
         var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
         Note(awaited, isBegun: true);
+
+        // A one-way call that is sent ahead is a part of the command that follows it.
+        var count = keepsOrder || !isCommand ? 1 : 0;
+        if (Interlocked.Add(ref _open, count) > 1) _isParallel = true;
         try
         {
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
@@ -132,6 +138,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         }
         finally
         {
+            Interlocked.Add(ref _open, -count);
             Note(awaited, isBegun: false);
         }
     }

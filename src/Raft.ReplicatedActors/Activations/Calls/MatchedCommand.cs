@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -19,6 +20,9 @@ internal sealed class MatchedCommand(CallMark mark)
 
     /// <summary>The command and the answer that the handler has got for it, if that was borrowed.</summary>
     public (Call Call, Outcome Answer)? First { get; set; }
+
+    /// <summary>The content of the earlier command that it stands for, if there is one.</summary>
+    public ByteString Repeats => (Borrowed?.Mark ?? mark).Content;
 
     /// <summary>Whether its arguments differ from those whose answer it has borrowed in more than new ids.</summary>
     public bool HasChanged => Borrowed?.Mark.Values is { } earlier && (earlier.Count != mark.Values.Count

@@ -27,13 +27,16 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     /// <param name="receiver">The key of that actor.</param>
     public Task WaitAsync(string receiver) => WaitAsync(receiver, one => one.IsOneWayCall);
 
-    /// <summary>Sends some of the handler's one-way calls now, each with those before it to the same actor.</summary>
+    /// <summary>Sends some of the handler's one-way calls now, with those before them. None can overtake a Tell.</summary>
     public async Task SendAheadAsync(Predicate<Call> isChosen)
     {
-        var chosen = job.Recorded!.Copy().Cast<WrittenAction>()
-            .Where(one => one is { IsOneWayCall: true, IsSent: false } && isChosen(one.Effect!.Call)).ToHashSet();
-        foreach (var receiver in chosen.Select(one => ActorKey.Of(one.Effect!.Call.Kind, one.Effect.Call.Name)).Distinct())
-            await WaitAsync(receiver, chosen.Contains).ConfigureAwait(true);
+        var lanes = job.Recorded!.Copy().Cast<WrittenAction>().Where(one => one.Action is TellActor)
+            .GroupBy(one => ActorKey.Of(one.Effect!.Call.Kind, one.Effect.Call.Name));
+        foreach (var lane in lanes)
+        {
+            var last = lane.TakeWhile(one => one.IsOneWayCall).LastOrDefault(one => !one.IsSent && isChosen(one.Effect!.Call));
+            if (last is not null) await WaitAsync(lane.Key, one => one == last).ConfigureAwait(true);
+        }
     }
 
     private async Task WaitAsync(string receiver, Predicate<WrittenAction> mustLeave)

@@ -43,29 +43,31 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     }
 
     /// <summary>The handler has returned or refused. Returns why that must not be committed; null if it may be.</summary>
-    public string? FindMistake()
+    /// <param name="isParallel">Whether the run has had several calls open at once.</param>
+    public string? FindMistake(bool isParallel)
     {
         lock (_lock)
         {
             var borrower = _matchers.FirstOrDefault(one => one.Value.HasBorrowed || one.Value.IsMisled).Key;
-            if (borrower.Type is not null && IsMixedUp())
+            if (borrower.Type is not null && IsMixedUp(isParallel))
             {
                 _journal?.OnMixedUp();
                 return $"ran again, and its calls of {borrower.Type} on {borrower.Key} got mixed up with earlier ones. "
-                    + "Work out their arguments before parallel branches begin, so that each run has the same.";
+                    + "Make such calls one after the other, with the same arguments in each run.";
             }
 
             foreach (var (key, next) in _queries?.Replaced() ?? [])
             {
                 var sent = _matchers.Where(one => one.Key.Key == key).SelectMany(one => one.Value.Commands()).ToList();
-                if (sent.Exists(one => one.HasChanged)
-                    || (next is not null && !sent.Exists(one => (one.Borrowed?.Mark ?? one.Mark).Content == next.Content)))
+                if (sent.Exists(one => one.HasChanged) || (next is not null && !sent.Exists(one => one.Repeats == next.Content)))
                     return $"ran again, asked {key} with other arguments than before, and then sent it other commands. "
                         + "Give its queries the same arguments in each run.";
             }
 
             if (borrower.Type is not null)
-                job.Scheduler.OnArgumentsDiffer($"{job.Call.Kind}.{job.Signature} ran again and sent {borrower.Type}");
+                Warn($"sent {borrower.Type} to {borrower.Key} with new arguments, which counted as the earlier command");
+            if (_journal?.HasMoreThan(_matchers.Values.SelectMany(one => one.Commands())) == true)
+                Warn("did not repeat a command of an earlier attempt, which stays in effect");
             return null;
         }
     }
@@ -145,7 +147,12 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
             if (job.IsEnded) return;
             if (noted is not null && outcome.IsMovedFrom(call.Mark)
                 && PositionOf(MethodOf(call), outcome.Mark.Number) is var position)
-                (noted.Mark, noted) = (null, _journal!.Begin(position, IdOf(position), outcome.Mark));
+            {
+                // Another command may have found its answer under this number meanwhile.
+                if (noted.Mark?.Content == call.Mark.Content) noted.Mark = null;
+                noted = _journal!.Begin(position, IdOf(position), outcome.Mark);
+            }
+
             var isNeeded = noted is not null && !_journal!.End(noted, outcome);
             if (index is { } at) _sent[at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
         }
@@ -161,10 +168,19 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     private ByteString IdOf(string position) =>
         ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + job.Identity)));
 
-    private bool IsMixedUp() => _journal is { WasMixedUp: true } || _matchers.Values.Any(matcher => matcher.IsMisled)
-        || BorrowCheck.FindsMixUp(
-            [.. _matchers.Values.Select(matcher => matcher.Commands())],
-            job.HasDrawn || _queries is { HasEqualQueries: true } || _matchers.Values.Any(one => one.HasEqualCommands));
+    private void Warn(string what) => ActorLog.RunDiffers(job.Host.Log, job.Key, job.Signature, what);
+
+    private bool IsMixedUp(bool isParallel)
+    {
+        if (_journal is { WasMixedUp: true } || _matchers.Values.Any(matcher => matcher.IsMisled)) return true;
+        IReadOnlyList<MatchedCommand>[] methods = [.. _matchers.Values.Select(matcher => matcher.Commands())];
+        var all = methods.SelectMany(commands => commands);
+        if (!isParallel) return all.Any(command => command.Borrowed is { } answer && !command.HasSeen(answer));
+
+        // Nothing tells which branch had which answer to equal calls, so new arguments may come from another one's.
+        var hasEqualCalls = _queries is { HasEqualQueries: true } || _matchers.Values.Any(matcher => matcher.HasEqualCommands);
+        return (hasEqualCalls && all.Any(command => command.HasChanged)) || BorrowCheck.FindsMixUp(methods, job.HasDrawn);
+    }
 
     private (AwaitedCall? Note, bool IsMade) SentAhead(Call message) => _sentAhead.TryGetValue(MethodOf(message), out var known)
         ? known

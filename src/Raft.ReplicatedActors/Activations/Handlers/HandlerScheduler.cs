@@ -40,8 +40,6 @@ internal sealed class HandlerScheduler(
 
     public Action<string> OnFieldsReset { get; } = ActorLog.OnceEach(why => ActorLog.FieldsReset(host.Log, why));
 
-    public Action<string> OnArgumentsDiffer { get; } = ActorLog.OnceEach(why => ActorLog.ArgumentsDiffer(host.Log, why));
-
     public void Start(HandlerJob job)
     {
         Watch(job);

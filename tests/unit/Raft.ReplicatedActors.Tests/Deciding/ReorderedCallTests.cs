@@ -94,7 +94,7 @@ public sealed class ReorderedCallTests : WorkerTests
         Pass(OwnerWait);
 
         Assert.Equal(("abx", "xab"), (Now(call), TextOf("bob")));
-        Assert.Contains("ran again and sent Note", Assert.Single(Bank.Warnings), StringComparison.Ordinal);
+        Assert.Contains("sent Note to Worker/bob with new arguments", Assert.Single(Bank.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -183,11 +183,11 @@ public sealed class ReorderedCallTests : WorkerTests
     {
         var call = WorkAsync("ann", async (_, context) =>
         {
-            await Task.WhenAll((++_runs == 1 ? "b" : "ab").Select(async item => await Note(context, $"{item}", arguments switch
+            await Task.WhenAll((++_runs == 1 ? "b" : "ab").Select(async item => await (arguments switch
             {
-                "new ids" => Guid.NewGuid(),
-                "ids of the context" => context.NewGuid(),
-                _ => new Guid(await context.Get<Worker>("dan").AskAsync(new Add(1)), 0, 0, new byte[8]),
+                "new ids" => Note(context, $"{item}", Guid.NewGuid()),
+                "ids of the context" => Note(context, $"{item}", context.NewGuid()),
+                _ => Note(context, $"{item}{await context.Get<Worker>("dan").AskAsync(new Add(1))}"),
             })));
             await Gate.Task;
             return "done";
@@ -236,6 +236,53 @@ public sealed class ReorderedCallTests : WorkerTests
         await Bank.DeliverAsync();
 
         Assert.Equal((2, "ab"), (_runs, TextOf("bob")));
+    }
+
+    [Fact]
+    public async Task In_a_retry_a_one_way_call_behind_a_Tell_still_leaves_with_the_commit()
+    {
+        await SendAsync(async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", new Append("a")), isOneWayCall: true);
+            await Note(context, "b");
+            context.Tell<Worker>("bob", new Append("c"));
+            context.Add(new TellActor(typeof(Worker), "bob", new Append("d")), isOneWayCall: true);
+            return ++_runs == 1 ? throw new IOException() : "";
+        });
+
+        Pass(TimeSpan.FromSeconds(2));
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, "abcd"), (_runs, TextOf("bob")));
+    }
+
+    [Fact]
+    public async Task A_handler_without_branches_succeeds_if_a_value_moves_between_its_commands()
+    {
+        await SendAsync(async (state, context) =>
+        {
+            foreach (var item in ++_runs == 1 ? "aa" : "ba") await context.Get<Worker>("bob").TellAsync(new Append($"{item}"));
+            return _runs == 1 ? throw new IOException() : state.Text = "done";
+        });
+
+        Pass(TimeSpan.FromSeconds(2));
+        Pass(OwnerWait);
+
+        Assert.Equal(("done", "aa"), (TextOf("ann"), TextOf("bob")));
+    }
+
+    [Fact]
+    public async Task A_retry_that_leaves_out_an_earlier_command_is_logged()
+    {
+        await SendAsync(async (_, context) =>
+        {
+            await context.Get<Worker>($"receiver {++_runs}").AskAsync(new Add(1));
+            return _runs == 1 ? throw new IOException() : "";
+        });
+
+        Pass(TimeSpan.FromSeconds(2));
+
+        Assert.StartsWith("did not repeat a command", Assert.Single(Bank.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
