@@ -77,7 +77,7 @@ public sealed class ActorGeneratorTests
         "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
     [InlineData(
         $"{Cart} {{ {Sum} public async Task Add() {{ var first = Context.NewGuid(); "
-        + "await Task.WhenAll(State.Select(async one => $\"{await Sum()} {first} {Context.NewGuid()}\")); } }",
+        + "async Task<string> One() => $\"{await Sum()} {first} {Context.NewGuid()}\"; await Task.WhenAll(One(), One()); } }",
         "RAFT018: Another parallel branch may get this value if Cart.Add runs again")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Run(() => State.Add(1)); }} }}", "RAFT020: This task")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ var all = State; _ = Task.Run(() => all.Add(1)); }} }}", "RAFT020")]
