@@ -134,7 +134,7 @@ public sealed class CallTests
 
     [Fact]
     public void A_range_without_seeds_is_refused() =>
-        Assert.Throws<ArgumentException>(() => Simulate.Actors(_ => { }).WithFailovers(new SeedRange(5, 1)));
+        Assert.Throws<ArgumentException>(() => Simulate.Actors(all => all.Add<Counter>()).WithFailovers(new SeedRange(5, 1)));
 
     [Fact]
     public void Calls_and_messages_take_effect_once_through_failovers() =>
