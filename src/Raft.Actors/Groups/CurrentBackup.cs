@@ -47,7 +47,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
             var leader = await group.GetMembersAsync(wait, cancellationToken).ConfigureAwait(false);
             if (leader.ClusterId != source.ClusterId)
                 throw Refused($"{source.NodeId} is of cluster {source.ClusterId}, and the leader of {leader.ClusterId}.");
-            return await group.Inspection.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
+            return await group.Inspection.Nodes.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -10,7 +10,6 @@ namespace Raft.Actors.Groups;
 public sealed class GroupInspection
 {
     private readonly ExtendedActorSystem _system;
-    private readonly GroupNodes _nodes;
     private readonly NodeId? _self;
     private readonly Vitals _vitals;
 
@@ -18,7 +17,7 @@ public sealed class GroupInspection
     {
         _vitals = new Vitals(system, ownGroup);
         _system = system;
-        _nodes = nodes;
+        Nodes = nodes;
         _self = self;
     }
 
@@ -30,17 +29,8 @@ public sealed class GroupInspection
 
     internal IReadOnlyList<LimitUse> NearlyFullLimits => Limits.NearlyFull();
 
-    /// <inheritdoc cref="GroupNodes.ActorsNamed"/>
-    internal IEnumerable<IActorRef> ActorsNamed(string name) => _nodes.ActorsNamed(name);
-
-    /// <inheritdoc cref="GroupNodes.ReadIndexAsync"/>
-    internal Task<LogIndex> ReadIndexAsync(NodeStatus leader, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _nodes.ReadIndexAsync(leader, timeout, cancellationToken);
-
-    /// <inheritdoc cref="HoldEffects"/>
-    internal Task<EffectsHeld> HoldEffectsAsync(
-        NodeId leader, HoldEffects hold, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _nodes.AskAsync<EffectsHeld>(leader, hold, timeout, cancellationToken);
+    /// <inheritdoc cref="GroupNodes"/>
+    internal GroupNodes Nodes { get; }
 
     /// <summary>
     /// Checks whether only a new process helps: the ActorSystem has ended, or Akka.Remote or the process's node has stopped or
@@ -67,7 +57,7 @@ public sealed class GroupInspection
         GetActors query, TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default)
     {
         if (node is not { } name || name == _self) return ActorTreeReader.Read(_system, query);
-        return await GroupNodes.AskAsync<ActorTree>(_nodes.DiagnosticsActor(name), name, query, timeout, cancellationToken)
+        return await GroupNodes.AskAsync<ActorTree>(Nodes.DiagnosticsActor(name), name, query, timeout, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -78,5 +68,5 @@ public sealed class GroupInspection
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<IReadOnlyList<NodeDiagnostics>> DiagnoseAllAsync(
         TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        _nodes.DiagnoseAllAsync(timeout, cancellationToken);
+        Nodes.DiagnoseAllAsync(timeout, cancellationToken);
 }

@@ -30,11 +30,11 @@ internal sealed class HeldGroup(ServedGroup served, TimeSpan timeout) : IHeldGro
 
     public async Task<bool> StillLeadsAsync((NodeId Node, Term Term) leader, CancellationToken cancellationToken)
     {
-        await _group.Inspection.ReadIndexAsync(_leader!, timeout, cancellationToken).ConfigureAwait(false);
+        await _group.Inspection.Nodes.ReadIndexAsync(_leader!, timeout, cancellationToken).ConfigureAwait(false);
         var now = await _group.GetStatusAsync(timeout, leader.Node, cancellationToken).ConfigureAwait(false);
         return (now.Role, now.Term) == (RaftRole.Leader, leader.Term);
     }
 
     public Task<EffectsHeld> HoldAsync(NodeId leader, HoldEffects hold, CancellationToken cancellationToken) =>
-        _group.Inspection.HoldEffectsAsync(leader, hold, timeout, cancellationToken);
+        _group.Inspection.Nodes.AskAsync<EffectsHeld>(leader, hold, timeout, cancellationToken);
 }

@@ -18,7 +18,7 @@ internal sealed class CallsOfProcesses(RaftGroup group, string actors, object qu
     /// <summary>Returns the calls of the processes that answer in time.</summary>
     public async Task<IReadOnlyList<ProcessCalls>> GetAsync(CancellationToken cancellationToken)
     {
-        var reporters = group.Inspection.ActorsNamed(CallReporter.NameOf(actors));
+        var reporters = group.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors));
         var answers = await Task.WhenAll(reporters.Select(one => AskAsync(one, cancellationToken))).ConfigureAwait(false);
         return [.. answers.OfType<ProcessCalls>()];
     }
