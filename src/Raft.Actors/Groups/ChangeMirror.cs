@@ -8,30 +8,20 @@ namespace Raft.Actors.Groups;
 /// A gateway's copy of the leader's changes. All watches of the gateway read it, so the nodes send each change once, however many
 /// watches there are and however slow. After a failure it goes on at the next leader, from its own position.
 /// </summary>
-internal sealed class ChangeMirror
+internal sealed class ChangeMirror(ActorSystem system, GroupId group, GroupNodes nodes, ChangeLog log)
 {
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PageTimeout = ChangeSource.Wait + TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly ActorSystem _system;
-    private readonly GroupId _group;
-    private readonly GroupNodes _nodes;
-    private readonly ChangePages _pages;
+    private readonly ChangePages _pages = new(log);
 
     /// <summary>Complete while waiting would not help: the copy is current, or the leader can't send changes.</summary>
     private volatile TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Problem? _problem = new("No leader has answered yet. Try again.");
     private volatile bool _isStopped;
 
-    private ChangeMirror(ActorSystem system, GroupId group, GroupNodes nodes, long maxBytes)
-    {
-        (_system, _group, _nodes) = (system, group, nodes);
-        Log = new ChangeLog(maxBytes);
-        _pages = new ChangePages(Log);
-    }
-
-    public ChangeLog Log { get; }
+    public ChangeLog Log { get; } = log;
 
     /// <summary>Ends the copy and its watches.</summary>
     public void Stop() => _isStopped = true;
@@ -39,7 +29,7 @@ internal sealed class ChangeMirror
     /// <summary>Starts copying, until the ActorSystem ends.</summary>
     public static ChangeMirror Start(ActorSystem system, GroupId group, GroupNodes nodes, long maxBytes)
     {
-        var mirror = new ChangeMirror(system, group, nodes, maxBytes);
+        var mirror = new ChangeMirror(system, group, nodes, new ChangeLog(maxBytes));
         _ = mirror.RunAsync();
         return mirror;
     }
@@ -59,7 +49,7 @@ internal sealed class ChangeMirror
 
     private async Task RunAsync()
     {
-        while (!_isStopped && !_system.WhenTerminated.IsCompleted)
+        while (!_isStopped && !system.WhenTerminated.IsCompleted)
         {
             try
             {
@@ -71,7 +61,7 @@ internal sealed class ChangeMirror
                 Report(new Problem(e.Message));
             }
 
-            await Task.WhenAny(Pause.ForAsync(RetryInterval), _system.WhenTerminated).ConfigureAwait(false);
+            await Task.WhenAny(Pause.ForAsync(RetryInterval), system.WhenTerminated).ConfigureAwait(false);
         }
 
         Report(new Problem("The gateway has stopped."));
@@ -80,7 +70,7 @@ internal sealed class ChangeMirror
 
     private async Task FollowLeaderAsync()
     {
-        var leader = await _nodes.FindLeaderAsync(StatusTimeout, CancellationToken.None).ConfigureAwait(false);
+        var leader = await nodes.FindLeaderAsync(StatusTimeout, CancellationToken.None).ConfigureAwait(false);
         if (!await HasSourceAsync(leader.NodeId).ConfigureAwait(false))
         {
             var text = $"The leader, {leader.NodeId}, runs an earlier release, which sends no changes to gateways. Upgrade all "
@@ -89,12 +79,12 @@ internal sealed class ChangeMirror
             return;
         }
 
-        var source = _nodes.ActorNamed(leader.NodeId, ChangeSource.Name);
+        var source = nodes.ActorNamed(leader.NodeId, ChangeSource.Name);
         var behind = new Problem($"The gateway is still copying the changes of {leader.NodeId}. Try again.");
-        while (!_isStopped && !_system.WhenTerminated.IsCompleted)
+        while (!_isStopped && !system.WhenTerminated.IsCompleted)
         {
             Report(Log.Applied >= leader.LastApplied ? null : behind);
-            var request = new GetChanges(leader.ClusterId, _group, _pages.After, _pages.Offset);
+            var request = new GetChanges(leader.ClusterId, group, _pages.After, _pages.Offset);
             _pages.Add(await AskAsync<ChangesPage>(source, leader.NodeId, request).ConfigureAwait(false));
         }
     }
@@ -103,7 +93,7 @@ internal sealed class ChangeMirror
     private async Task<bool> HasSourceAsync(NodeId node)
     {
         var query = new GetActors($"/user/{ChangeSource.Name}", Depth: 0, Limit: 1);
-        return (await AskAsync<ActorTree>(_nodes.DiagnosticsActor(node), node, query).ConfigureAwait(false)).Actors.Count > 0;
+        return (await AskAsync<ActorTree>(nodes.DiagnosticsActor(node), node, query).ConfigureAwait(false)).Actors.Count > 0;
     }
 
     private static Task<T> AskAsync<T>(IActorRef actor, NodeId node, object message)
