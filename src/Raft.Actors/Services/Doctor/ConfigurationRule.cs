@@ -68,41 +68,32 @@ internal static class ConfigurationRule
 
     private static IEnumerable<Finding> Risks(NodeDiagnostics node, SettingNames names)
     {
+        var subject = Subject.About(node.NodeId);
         if (node.Setting("raft.allow-in-memory-journal") == "on" || node.Setting(Former.VolatileKey) == "on")
-            yield return Risk(
-                Severity.Warning,
-                node,
-                "may keep its journal in memory (raft.allow-in-memory-journal = on): a restart loses its votes and entries",
+            yield return subject.Warning(
+                $"{node.NodeId} may keep its journal in memory (raft.allow-in-memory-journal = on): "
+                + "a restart loses its votes and entries.",
                 "Use this setting only for tests and experiments.");
         if (node.Setting("raft.pre-vote") == "off")
-            yield return Risk(
-                Severity.Note,
-                node,
-                "has raft.pre-vote off: a node that returns from a partition deposes a healthy leader",
+            yield return subject.Note(
+                $"{node.NodeId} has raft.pre-vote off: a node that returns from a partition deposes a healthy leader.",
                 "Turn it on, on all nodes, unless you have a reason not to.");
         if (node.Setting("raft.check-quorum") == "off")
-            yield return Risk(
-                Severity.Note,
-                node,
-                "has raft.check-quorum off: a leader that is cut off does not step down",
+            yield return subject.Note(
+                $"{node.NodeId} has raft.check-quorum off: a leader that is cut off does not step down.",
                 "Turn it on, on all nodes, unless you have a reason not to.");
         if (node.Time("raft.election-timeout-min") is { } min
             && node.Time("raft.heartbeat-interval") is { } heartbeat
             && min < 3 * heartbeat)
-            yield return Risk(
-                Severity.Warning,
-                node,
-                "has an election timeout of less than three heartbeat intervals: one or two late heartbeats cause an election",
+            yield return subject.Warning(
+                $"{node.NodeId} has an election timeout of less than three heartbeat intervals: "
+                + "one or two late heartbeats cause an election.",
                 $"Raise {names.ElectionTimeoutMin}, or lower {names.HeartbeatInterval}, on all nodes.");
         if (node.Time("raft.election-timeout-min") is { } shortest && node.Time("raft.election-timeout-max") is { } longest
             && longest < 1.5 * shortest)
-            yield return Risk(
-                Severity.Note,
-                node,
-                "has a narrow range of election timeouts: nodes campaign at the same time and split the vote (Raft §5.2)",
+            yield return subject.Note(
+                $"{node.NodeId} has a narrow range of election timeouts: "
+                + "nodes campaign at the same time and split the vote (Raft §5.2).",
                 $"Set {names.ElectionTimeoutMax} to twice {names.ElectionTimeoutMin}, on all nodes.");
     }
-
-    private static Finding Risk(Severity severity, NodeDiagnostics node, string what, string advice) =>
-        Subject.About(node.NodeId).Report(severity, $"{node.NodeId} {what}.", advice);
 }
