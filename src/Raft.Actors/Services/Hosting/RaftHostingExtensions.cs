@@ -46,8 +46,7 @@ public static class RaftHostingExtensions
     public static AkkaConfigurationBuilder WithRaft(
         this AkkaConfigurationBuilder builder, string group, Action<RaftOptions> configure)
     {
-        var options = new RaftOptions();
-        configure(options);
+        var options = OptionsOf(configure);
         var machine = options.StateMachine ?? throw new RaftConfigurationException(
             $"Raft group {group} has no state machine: set options.StateMachine, or name its class: "
             + $"WithRaft<T>(\"{group}\", …).");
@@ -105,8 +104,7 @@ public static class RaftHostingExtensions
         configure(options);
         if (options.Kinds.Count == 0)
             throw new RaftConfigurationException("WithRaftGroups has no group kinds: call AddKind.");
-        var raft = new RaftOptions();
-        options.Raft(raft);
+        var raft = OptionsOf(options.Raft);
         var setup = builder.SetupOfRaft(raft.FilterAkkaLog);
         if (setup.Kinds is not null) throw new RaftConfigurationException("WithRaftGroups is called twice; call it once.");
         setup.Kinds = options.Kinds;
@@ -118,21 +116,13 @@ public static class RaftHostingExtensions
         this AkkaConfigurationBuilder builder,
         string group,
         Action<RaftOptions> configure,
-        Func<IServiceProvider, IStateMachine> machine)
-    {
-        var options = new RaftOptions();
-        configure(options);
-        return builder.Add(group, options, machine);
-    }
+        Func<IServiceProvider, IStateMachine> machine) =>
+        builder.Add(group, OptionsOf(configure), machine);
 
     /// <summary>Like the others, for one of the first groups of a set.</summary>
     internal static AkkaConfigurationBuilder WithRaft(
-        this AkkaConfigurationBuilder builder, NamedSet set, int number, Action<RaftOptions> configure)
-    {
-        var options = new RaftOptions();
-        configure(options);
-        return builder.Add($"{set.Name}-{number}", options, machine: null, set);
-    }
+        this AkkaConfigurationBuilder builder, NamedSet set, int number, Action<RaftOptions> configure) =>
+        builder.Add($"{set.Name}-{number}", OptionsOf(configure), machine: null, set);
 
     private static AkkaConfigurationBuilder Add(
         this AkkaConfigurationBuilder builder,
@@ -151,6 +141,13 @@ public static class RaftHostingExtensions
             .WithAddressOf(config)
             .WithHealthCheck(RaftHealthCheck.Live(group))
             .WithHealthCheck(RaftHealthCheck.Ready(group));
+    }
+
+    private static RaftOptions OptionsOf(Action<RaftOptions> configure)
+    {
+        var options = new RaftOptions();
+        configure(options);
+        return options;
     }
 
     private static GroupId Parse(string name)
