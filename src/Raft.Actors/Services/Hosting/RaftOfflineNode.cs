@@ -261,21 +261,16 @@ public sealed class RaftOfflineNode : IAsyncDisposable
             .AddHocon(RaftConfig.Reference, HoconAddMode.Append);
     }
 
-    /// <summary>The configuration's <c>raft.journal-cluster</c> goes first: the old journals may have the former name.</summary>
-    private GroupJournal Configured(GroupJournal journal) =>
-        RaftConfig.ForGroup(_system.Settings.Config, journal.Group).GetString("raft.journal-cluster") is { Length: > 0 } own
-            ? journal with { JournalCluster = new ClusterId(own) }
-            : journal;
-
     private ClusterId[] ConfiguredIds(GroupId group) =>
         RaftConfig.ForGroup(_system.Settings.Config, group).GetString("raft.cluster-id") is { Length: > 0 } id
             ? [new ClusterId(Checked(id, "raft.cluster-id"))]
             : [];
 
+    /// <summary>The configuration's <c>raft.journal-cluster</c> goes first: the old journals may have the former name.</summary>
     private Config ConfigOf(GroupJournal journal, NodeId node)
     {
         var config = RaftConfig.ForGroup(_system.Settings.Config, journal.Group);
-        var cluster = $"{Configured(journal).JournalCluster}";
+        var cluster = config.GetString("raft.journal-cluster") is { Length: > 0 } own ? own : $"{journal.JournalCluster}";
         return ConfigurationFactory.ParseString(
             $"""
             raft.node-id = {HoconText.Quoted(node.Value)}
