@@ -12,9 +12,6 @@ internal sealed class HeardPeers(Func<NodeId, bool> isKnown)
 {
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _heard = new();
 
-    /// <summary>The number of nodes that were heard.</summary>
-    public int Count => _heard.Count;
-
     /// <summary>Records a ping.</summary>
     public void Note(NodeId from, TimeSpan now)
     {

@@ -160,9 +160,6 @@ public sealed class RaftGroup : IRaftGroup
     public ChangeLog Changes => field ?? _moving!.Gateway.Mirror;
 
     /// <inheritdoc/>
-    ChangeLog? IRaftGroup.Changes => Changes;
-
-    /// <inheritdoc/>
     public GroupInspection Inspection { get; }
 
     /// <inheritdoc/>

@@ -33,9 +33,6 @@ internal sealed class CatalogReader(
     /// <summary>The index up to which all changes were read. Thread-safe.</summary>
     public LogIndex ReadTo => new(Volatile.Read(ref _readTo));
 
-    /// <summary>Whether the change that a command has made at this index was read. Thread-safe.</summary>
-    public bool HasRead(LogIndex index) => ReadTo >= index;
-
     /// <summary>Whether a group is known to be dropped. Thread-safe.</summary>
     public bool IsDropped(long created) =>
         Volatile.Read(ref _readTo) >= created && _entries.GetValueOrDefault(created) is not { IsDropped: false };

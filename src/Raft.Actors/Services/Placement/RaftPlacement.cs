@@ -160,7 +160,7 @@ public sealed class RaftPlacement
         }
 
         // The caller's next look must not find the process as it was.
-        var read = _context.Follower.WhenAsync(() => _context.Follower.Reader.HasRead(applied.Index), cancellationToken);
+        var read = _context.Follower.WhenAsync(() => _context.Follower.Reader.ReadTo >= applied.Index, cancellationToken);
         await Task.WhenAny(read, Pause.ForAsync(_context.Settings.Client.RequestTimeout, cancellationToken))
             .ConfigureAwait(false);
     }

@@ -27,6 +27,6 @@ public sealed class HeardPeersTests
     {
         for (var i = 0; i < 1000; i++) _heard.Note(new NodeId($"stranger-{i}"), Now);
 
-        Assert.Equal(0, _heard.Count);
+        Assert.Empty(_heard.All(TimeSpan.Zero));
     }
 }
