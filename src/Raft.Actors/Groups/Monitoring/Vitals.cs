@@ -15,25 +15,22 @@ internal sealed class Vitals
     private const string EndpointManager = "/system/endpointManager";
 
     private readonly ExtendedActorSystem _system;
-    private readonly IReadOnlyList<Pulse> _pulses;
+    private readonly List<Pulse> _pulses = [];
 
     /// <param name="system">The ActorSystem.</param>
     /// <param name="group">The group whose node this process runs; null if it runs none.</param>
     public Vitals(ExtendedActorSystem system, GroupId? group)
     {
         _system = system;
-        var pulses = new List<Pulse>();
         if (system.Provider is RemoteActorRefProvider)
-            pulses.Add(new Pulse("Akka.Remote", system.ActorSelection(EndpointManager), mayBeAbsent: false));
+            _pulses.Add(new Pulse("Akka.Remote", system.ActorSelection(EndpointManager), mayBeAbsent: false));
         if (group is { } own)
         {
             var supervisor = $"/user/{RaftNodeSupervisor.NameOf(own)}";
-            pulses.Add(new Pulse("The node's supervisor", system.ActorSelection(supervisor), mayBeAbsent: false));
+            _pulses.Add(new Pulse("The node's supervisor", system.ActorSelection(supervisor), mayBeAbsent: false));
             var node = system.ActorSelection($"{supervisor}/{RaftNodeSupervisor.NodeName}");
-            pulses.Add(new Pulse("The node", node, mayBeAbsent: true));
+            _pulses.Add(new Pulse("The node", node, mayBeAbsent: true));
         }
-
-        _pulses = pulses;
     }
 
     /// <summary>Why the process is dead, as a sentence; null if it is alive or that is not certain yet.</summary>
