@@ -177,16 +177,15 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         var parsed = Entries.ParseQuery(query) ?? throw new FormatException("The bytes are not a query of actors.");
-        var reports = new GroupReports(_store.Actors, _store.Recent);
+        var reports = new GroupReports(_store);
         IMessage answer = parsed.QueryCase switch
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
-            ActorQuery.QueryOneofCase.Overview => Overview(reports),
+            ActorQuery.QueryOneofCase.Overview => reports.Overview(_term?.Upgrade.WaitsFor ?? [], _node?.Shapes.Misread ?? []),
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
             ActorQuery.QueryOneofCase.Waits => _term?.WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)) ?? new(),
-            ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
-            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Scheduler.Turns.UtcNow)
-                .WithInbox(_store, parsed.Describe),
+            ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _node?.Scheduler.Turns.UtcNow),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
             ActorQuery.QueryOneofCase.Locate => _store.Affinity.Locate(parsed.Locate, _store.Groups, _store.Version),
             ActorQuery.QueryOneofCase.Slots => Slots,
@@ -292,13 +291,6 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         new(LimitNames.BusyActors, _term?.Sequencer.Activations.Busy ?? 0, ActivationTable.MaxBusy),
         new(LimitNames.ActorQueue, _node?.Scheduler?.LongestQueue ?? 0, CommandSequencer.MaxWaiting),
     ];
-
-    private GroupOverview Overview(GroupReports group) => new(group.Overview(_store.LogsDecisions, _term?.Upgrade.WaitsFor ?? []))
-    {
-        Format = _store.Format,
-        Inboxes = { _store.Inboxes.Counts },
-        Misread = { _node?.Shapes.Misread ?? [] },
-    };
 
     private void OnLeft(SlotRange slots)
     {

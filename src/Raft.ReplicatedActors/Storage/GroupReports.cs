@@ -4,22 +4,23 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Storage;
 
 /// <summary>Answers what operators ask of a group.</summary>
-/// <param name="actors">The actors of the group.</param>
-/// <param name="recent">The newest commands.</param>
-internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
+/// <param name="store">The group's state.</param>
+internal sealed class GroupReports(ActorStore store)
 {
     private const int MaxBusiest = 10;
     private const int MaxCommands = 20;
 
     /// <summary>Returns the kinds of actors, and the actors with the most commands in the last minute.</summary>
-    /// <param name="logsDecisions">Whether the group was upgraded to decisions.</param>
-    /// <param name="waitsFor">The members that hold that up, if this node leads.</param>
-    public GroupOverview Overview(bool logsDecisions, IEnumerable<string> waitsFor)
+    /// <param name="waitsFor">The members that hold up the upgrade to decisions, if this node leads.</param>
+    /// <param name="misread">Why this build can't use some of the data.</param>
+    public GroupOverview Overview(IEnumerable<string> waitsFor, IEnumerable<string> misread)
     {
-        var commands = recent.PerMinute();
+        var commands = store.Recent.PerMinute();
         var byKind = commands.ToLookup(actor => ActorKey.Parse(actor.Key).Kind, actor => actor.Value);
-        var overview = new GroupOverview { LogsDecisions = logsDecisions, WaitsFor = { waitsFor } };
-        overview.Kinds.Add(actors.Kinds.Select(kind => new KindInGroup
+        var overview = new GroupOverview { LogsDecisions = store.LogsDecisions, Format = store.Format, WaitsFor = { waitsFor } };
+        overview.Inboxes.Add(store.Inboxes.Counts);
+        overview.Misread.Add(misread);
+        overview.Kinds.Add(store.Actors.Kinds.Select(kind => new KindInGroup
         {
             Kind = kind.Key,
             Actors = kind.Value.Actors,
@@ -35,15 +36,13 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     }
 
     /// <summary>Returns the next actors of a kind, ordered by their names.</summary>
-    /// <param name="list">Which ones.</param>
-    /// <param name="slots">The slots of the group; null unless it takes part in moves.</param>
-    public ActorList List(ListActors list, GroupSlots? slots)
+    public ActorList List(ListActors list)
     {
         var prefix = ActorKey.Of(list.Kind, list.Prefix);
         var after = ActorKey.Of(list.Kind, list.After);
         var first = string.CompareOrdinal(after, prefix) > 0 ? after : prefix;
-        var page = new ActorList { Slots = slots };
-        page.Actors.Add(actors.From(first)
+        var page = new ActorList { Slots = store.Slots.IsPrepared ? store.OwnSlots : null };
+        page.Actors.Add(store.Actors.From(first)
             .TakeWhile(actor => actor.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Where(actor => list.After.Length == 0 || actor.Key != after)
             .Take(list.Limit)
@@ -53,26 +52,26 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
 
     /// <summary>Returns an actor with its newest commands. If it was deleted, only these remain.</summary>
     /// <param name="describe">The actor.</param>
-    /// <param name="version">The version of the group.</param>
     /// <param name="date">The date; null if the state machine has no clock.</param>
-    public ActorDescription Describe(DescribeActor describe, int version, DateTimeOffset? date)
+    public ActorDescription Describe(DescribeActor describe, DateTimeOffset? date)
     {
         var key = ActorKey.Of(describe.Kind, describe.Name);
-        var description = new ActorDescription { Version = version, CommandsSince = recent.Since.Value };
-        if (actors.TryGetValue(ref key, out var record))
+        var description = new ActorDescription { Version = store.Version, CommandsSince = store.Recent.Since.Value };
+        if (store.Actors.Find(key) is { } record)
         {
             description.State = UnsafeByteOperations.UnsafeWrap(record.State);
             description.Reminders.Add((record.Reminders ?? []).Select(reminder => Describe(reminder, date)));
         }
 
-        description.Commands.Add(recent.Of(key).Take(MaxCommands).Select(Describe));
+        description.Commands.Add(store.Recent.Of(key).Take(MaxCommands).Select(Describe));
+        description.InboxMessages = store.Inboxes.Of(key).Count;
         return description;
     }
 
     private ReminderInGroup Describe(Reminder reminder, DateTimeOffset? date)
     {
         var described = new ReminderInGroup { Name = reminder.Name };
-        if (recent.Now is { } now && reminder.Due is { } due) described.DueIn = (long)(due - now).TotalMilliseconds;
+        if (store.Recent.Now is { } now && reminder.Due is { } due) described.DueIn = (long)(due - now).TotalMilliseconds;
         if (reminder.Dated is not { Subscriber: "", Publisher: "" } dated) return described;
         (described.DueAt, described.Period) = (dated.Due, dated.Period);
         if (date is { } today) described.DueIn = dated.Due - today.ToUnixTimeMilliseconds();
@@ -82,7 +81,7 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     private CommandInGroup Describe(RecentCommand command) => new()
     {
         Index = command.Index.Value,
-        Age = (long)(recent.Now!.Value - command.Time).TotalMilliseconds,
+        Age = (long)(store.Recent.Now!.Value - command.Time).TotalMilliseconds,
         Type = command.Type,
         Sender = command.Sender,
         Outcome = command.Outcome switch

@@ -24,13 +24,6 @@ internal static class InboxReports
         return page;
     }
 
-    /// <summary>Adds the size of an actor's inbox to its description.</summary>
-    public static ActorDescription WithInbox(this ActorDescription description, ActorStore store, DescribeActor actor)
-    {
-        description.InboxMessages = store.Inboxes.Of(ActorKey.Of(actor.Kind, actor.Name)).Count;
-        return description;
-    }
-
     private static IEnumerable<FailedInGroup> Find(Inboxes inboxes, ListInboxes list) =>
         from key in inboxes.KeysFrom(string.CompareOrdinal(list.AfterKey, list.Prefix) > 0 ? list.AfterKey : list.Prefix)
             .TakeWhile(key => list.IsExact ? key == list.Prefix : key.StartsWith(list.Prefix, StringComparison.Ordinal))
