@@ -6,15 +6,16 @@ namespace Raft.ReplicatedActors.Kinds;
 
 /// <summary>A handler of an actor's class, for one type of message.</summary>
 /// <param name="name">The name of the message in the log.</param>
+/// <param name="type">The type of the message.</param>
 /// <param name="since">The version of the program that introduced it.</param>
 /// <param name="method">The method.</param>
-internal abstract class MessageHandler(string name, int since, HandlerMethod method)
+internal abstract class MessageHandler(string name, Type type, int since, HandlerMethod method)
 {
     /// <summary>The shortest name that tells the message from the others of its kind. A new handler can change it.</summary>
     public string Name => name;
 
     /// <summary>The names of the message's type, which depend on no other handler.</summary>
-    public abstract StoredName StoredName { get; }
+    public StoredName StoredName { get; } = StoredName.Of(type);
 
     /// <summary>The full name for a message that may outlast this build; empty if <see cref="Name"/> is the same.</summary>
     public string FullType => StoredName.Full == name ? "" : StoredName.Full;
@@ -39,10 +40,10 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
     public bool FreesSpace { get; } = method.FreesSpace;
 
     /// <summary>Whether it takes commands; otherwise it takes queries.</summary>
-    public abstract bool IsCommand { get; }
+    public bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(type);
 
     /// <summary>The type of the message.</summary>
-    public abstract Type Message { get; }
+    public Type Message { get; } = type;
 
     /// <summary>The types of the message and of its result.</summary>
     public abstract IEnumerable<Type> Types { get; }
@@ -77,17 +78,11 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
 /// <param name="since">The version of the program that introduced it.</param>
 /// <param name="method">The method.</param>
 internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int since, HandlerMethod method)
-    : MessageHandler(name, since, method)
+    : MessageHandler(name, typeof(TMessage), since, method)
     where TActor : ReplicatedActor
 {
     private readonly Func<TActor, TMessage, ActorContext?, ValueTask<TResult>> _handle =
         method.Compile<TActor, TMessage, TResult>();
-
-    public override StoredName StoredName { get; } = StoredName.Of(typeof(TMessage));
-
-    public override bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(typeof(TMessage));
-
-    public override Type Message => typeof(TMessage);
 
     public override IEnumerable<Type> Types =>
         typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];

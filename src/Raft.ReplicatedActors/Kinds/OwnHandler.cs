@@ -12,22 +12,16 @@ internal sealed class OwnHandler : MessageHandler
 {
     private static readonly ConcurrentDictionary<(Type Actor, MethodInfo Method), OwnHandler> Known = new();
 
+    /// <summary>Null unless it takes commands. Any other one runs only the filters, without an object of the actor.</summary>
     private readonly Func<ReplicatedActor, Tick, ActorContext?, ValueTask<NoResult>>? _run;
 
     private OwnHandler(HandlerMethod method, bool isCommand)
-        : base(method.Declared!.Name, since: 0, method) =>
+        : base(method.Declared!.Name, isCommand ? typeof(Tick) : typeof(Read), since: 0, method) =>
         _run = isCommand ? method.Compile<ReplicatedActor, Tick, NoResult>() : null;
 
     public static OwnHandler Watching { get; } = Reading(nameof(IActorClient.WatchAsync));
 
     public static OwnHandler Listing { get; } = Reading(nameof(IActorClient.ListAsync));
-
-    public override StoredName StoredName => StoredName.Of(Message);
-
-    /// <summary>Any other one runs only the filters, without an object of the actor.</summary>
-    public override bool IsCommand => _run is not null;
-
-    public override Type Message => IsCommand ? typeof(Tick) : typeof(Read);
 
     public override IEnumerable<Type> Types => [];
 
