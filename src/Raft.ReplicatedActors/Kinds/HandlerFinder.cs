@@ -8,10 +8,6 @@ internal static class HandlerFinder
 {
     private const string MethodName = "Handle";
 
-    private static readonly MethodInfo Generic = typeof(HandlerFinder)
-        .GetMethods(BindingFlags.Static | BindingFlags.NonPublic)
-        .Single(method => method is { Name: nameof(Create), IsGenericMethodDefinition: true });
-
     private static readonly MethodInfo Subscription =
         typeof(HandlerFinder).GetMethod(nameof(Handle), BindingFlags.Static | BindingFlags.NonPublic)!;
 
@@ -118,10 +114,7 @@ internal static class HandlerFinder
     {
         var result = form.Result == typeof(void) ? typeof(NoResult) : form.Result;
         var since = form.Since ?? SinceAttribute.Of(message);
-        return (MessageHandler)Generic.MakeGenericMethod(actor, message, result).Invoke(null, [form, name, since])!;
+        var handler = typeof(MessageHandler<,,>).MakeGenericType(actor, message, result);
+        return (MessageHandler)Activator.CreateInstance(handler, name, since, form)!;
     }
-
-    private static MessageHandler<TActor, TMessage, TResult> Create<TActor, TMessage, TResult>(
-        HandlerMethod method, string name, int since)
-        where TActor : ReplicatedActor => new(name, since, method);
 }
