@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Google.Protobuf;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -10,6 +11,8 @@ namespace Raft.ReplicatedActors.Clients;
 internal sealed class CallReporter : ReceiveActor
 {
     private const string TransportClass = "akka.remote.dot-netty.tcp.transport-class";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <param name="meter">Has measured the calls.</param>
     /// <param name="count">The number of groups.</param>
@@ -25,11 +28,23 @@ internal sealed class CallReporter : ReceiveActor
     /// <param name="actors">The name of the replicated actors.</param>
     public static string NameOf(string actors) => $"replicated-actors-{actors}-calls";
 
+    /// <summary>Returns the calls of the processes whose reporters answer in time.</summary>
+    public static async Task<IReadOnlyList<ProcessCalls>> AskAsync(
+        ActorSystem system, IEnumerable<IActorRef> reporters, CancellationToken cancellationToken)
+    {
+        var asked = reporters.Select(one => one.TryAskAsync<object>(QuestionIn(system), Timeout, cancellationToken));
+        var answers = await Task.WhenAll(asked).ConfigureAwait(false);
+        return [.. answers.OfType<object>().Select(Parse)];
+    }
+
+    private static ProcessCalls Parse(object answer) =>
+        ProcessCalls.Parser.ParseFrom(answer is ProcessReported reported ? reported.Report.Span : (byte[])answer);
+
     /// <summary>
     /// Returns the question for a system's transport. That of Raft.Actors.Remote drops bare bytes. Over any other, the process
     /// may have the release 0.2, which knows only those.
     /// </summary>
-    public static object QuestionIn(ActorSystem system) =>
+    private static object QuestionIn(ActorSystem system) =>
         system.Settings.Config.GetString(TransportClass, "").StartsWith("Raft.", StringComparison.Ordinal)
             ? new GetProcessReport()
             : Array.Empty<byte>();

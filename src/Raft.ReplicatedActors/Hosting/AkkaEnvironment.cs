@@ -73,7 +73,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     }
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
-        new CallsOfProcesses(replicas.Permanent, actors.Name, CallReporter.QuestionIn(system)).GetAsync(cancellationToken);
+        CallReporter.AskAsync(
+            system, replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name)), cancellationToken);
 
     public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings)
     {
