@@ -86,7 +86,6 @@ internal static class AllFields
             json.Properties.Remove(computed);
         while (json.Properties.Any(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name = $"_{name}";
         var property = PropertyOf(json, field, name);
-        property.AttributeProvider = field;
         if (member.GetCustomAttribute<JsonConverterAttribute>() is { } given)
             property.CustomConverter = given.ConverterType is { } type
                 ? (JsonConverter)Activator.CreateInstance(type)!
@@ -95,11 +94,12 @@ internal static class AllFields
         return property;
     }
 
-    private static JsonPropertyInfo PropertyOf(JsonTypeInfo json, FieldInfo field, string name)
+    public static JsonPropertyInfo PropertyOf(JsonTypeInfo json, FieldInfo field, string name)
     {
         var property = json.CreateJsonPropertyInfo(field.FieldType, name);
         property.Get = field.GetValue;
         property.Set = field.SetValue;
+        property.AttributeProvider = field;
         return property;
     }
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -14,10 +13,8 @@ internal static class ComputedMembers
     {
         foreach (var property in json.Properties.Where(one => IsComputed(json, one)))
         {
-            var (get, isWritten, type) = (property.Get!, property.ShouldSerialize, property.PropertyType);
-            var blank = type.IsValueType && Nullable.GetUnderlyingType(type) is null
-                ? RuntimeHelpers.GetUninitializedObject(type)
-                : null;
+            var (get, isWritten) = (property.Get!, property.ShouldSerialize);
+            var blank = OmittedDefaults.DefaultOf(property.PropertyType);
             var ignored = json.Options.DefaultIgnoreCondition;
             property.Get = owner => JsonOutput.OmitsComputed ? blank : get(owner);
             property.ShouldSerialize = (owner, value) => !JsonOutput.OmitsComputed && (isWritten?.Invoke(owner, value)

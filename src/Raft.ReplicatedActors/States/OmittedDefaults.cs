@@ -16,6 +16,9 @@ internal static class OmittedDefaults
     public static bool Applies(JsonPropertyInfo property) =>
         ConditionOf(property) is JsonIgnoreCondition.WhenWritingNull or JsonIgnoreCondition.WhenWritingDefault;
 
+    public static object? DefaultOf(Type type) =>
+        type.IsValueType && Nullable.GetUnderlyingType(type) is null ? RuntimeHelpers.GetUninitializedObject(type) : null;
+
     /// <param name="json">A contract that writes an object.</param>
     /// <param name="reading">The options that read it.</param>
     public static void WriteWhereNeeded(JsonTypeInfo json, JsonSerializerOptions reading)
@@ -25,10 +28,7 @@ internal static class OmittedDefaults
         var initial = EmptyObject.Read(json.Type, reading).Value;
         foreach (var property in omitted.Where(property => property.Set is not null || property.AssociatedParameter is not null))
         {
-            var type = property.PropertyType;
-            var zero = type.IsValueType && Nullable.GetUnderlyingType(type) is null
-                ? RuntimeHelpers.GetUninitializedObject(type)
-                : null;
+            var zero = DefaultOf(property.PropertyType);
             if (zero is not null && ConditionOf(property) == JsonIgnoreCondition.WhenWritingNull) continue;
             var isRestored = initial is not null && Fields.Behind(property) is { } field
                 && RuntimeHelpers.Equals(field.GetValue(initial), zero);

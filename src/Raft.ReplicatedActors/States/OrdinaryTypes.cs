@@ -89,12 +89,8 @@ internal static class OrdinaryTypes
         json.Properties.Clear();
         foreach (var field in json.Type.GetFields(BindingFlags.Instance | BindingFlags.Public))
         {
-            var item = json.CreateJsonPropertyInfo(
-                field.FieldType, json.Options.PropertyNamingPolicy?.ConvertName(field.Name) ?? field.Name);
-            item.Get = field.GetValue;
-            item.Set = field.SetValue;
-            item.AttributeProvider = field;
-            json.Properties.Add(item);
+            var name = json.Options.PropertyNamingPolicy?.ConvertName(field.Name) ?? field.Name;
+            json.Properties.Add(AllFields.PropertyOf(json, field, name));
         }
 
         return json;
