@@ -21,7 +21,6 @@ internal sealed class CommandSequencer
     private readonly HandlerScheduler _scheduler;
     private readonly ActorStore _store;
     private readonly IDecidingLeader _leader;
-    private readonly ActivationTable _activations;
     private readonly DecisionWriter _writer;
     private readonly TransactionLocks _locks = new();
     private readonly ReminderClock _reminders;
@@ -38,7 +37,7 @@ internal sealed class CommandSequencer
     {
         (_scheduler, _store, _areSlotsRepaired, _leader) = (scheduler, store, areSlotsRepaired, leader);
         (Term, Source) = (leader.Term, $"{scheduler.Host.Group}@{leader.Cluster}");
-        _activations = new ActivationTable(scheduler, maxIdle);
+        Activations = new ActivationTable(scheduler, maxIdle);
         _writer = new DecisionWriter(store, leader);
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
@@ -76,7 +75,7 @@ internal sealed class CommandSequencer
     /// <summary>Thread-safe.</summary>
     public bool RecordsShapes => _store.Format >= Formats.Inboxes;
 
-    public ActivationTable Activations => _activations;
+    public ActivationTable Activations { get; }
 
     /// <summary>Whether the group can trust its slots after a recovery.</summary>
     public bool AreSlotsRepaired => _areSlotsRepaired();
@@ -114,7 +113,7 @@ internal sealed class CommandSequencer
         InboxMessage? retried = null)
     {
         if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true) return null;
-        var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
+        var activation = Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var found = timer?.Handler is { } own
             ? (_scheduler.Catalog.Find(call.Kind)!, own)
             : _scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
@@ -143,7 +142,7 @@ internal sealed class CommandSequencer
     {
         var transaction = caller.Transaction!;
         var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
-        if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
+        if (!isOpen || Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
         {
             _scheduler.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
             return;
@@ -219,11 +218,11 @@ internal sealed class CommandSequencer
         _isOver = true;
         _reminders.End();
         Cycles.End();
-        ActorJob[] running = [.. _activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
-        foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
+        ActorJob[] running = [.. Activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
+        foreach (var activation in Activations.All) activation.Abandon("The node is no longer the leader.");
         CrashLoopGuard.End(running);
         Queries.End();
-        _activations.Clear();
+        Activations.Clear();
     }
 
     /// <summary>An actor leaves the group. Its decisions that are appended count, and nothing else.</summary>
@@ -238,7 +237,7 @@ internal sealed class CommandSequencer
             _scheduler.Host.Hold.Leave(job);
         }
 
-        _activations.Remove(activation);
+        Activations.Remove(activation);
         return jobs;
     }
 
@@ -282,7 +281,7 @@ internal sealed class CommandSequencer
 
         if (!activation.IsIdle) return;
         _scheduler.DropIfSpoiled(activation);
-        _activations.Rest(activation);
+        Activations.Rest(activation);
     }
 
     private void Start(ActorJob job)

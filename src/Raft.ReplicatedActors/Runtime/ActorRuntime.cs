@@ -27,7 +27,6 @@ internal sealed class ActorRuntime : ISetHost
     private readonly NamedActors _actors;
     private readonly IActorEnvironment _process;
     private readonly IActorGroups _groups;
-    private readonly InboxMeter _inboxes;
     private readonly ConcurrentDictionary<int, CallHold> _holds = new();
     private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
     private readonly Lazy<(ActorClient Client, ActorInspector Inspector)> _access;
@@ -36,7 +35,7 @@ internal sealed class ActorRuntime : ISetHost
     /// <param name="process">The process.</param>
     /// <param name="groups">Their groups.</param>
     public ActorRuntime(NamedActors actors, IActorEnvironment process, IActorGroups groups) =>
-        (_actors, _process, _groups, _inboxes, _access) = (actors, process, groups, process.Inboxes, new(Open));
+        (_actors, _process, _groups, _access) = (actors, process, groups, new(Open));
 
     /// <summary>The client of the process. The application may ask for it before the start.</summary>
     public ActorClient Client => _access.Value.Client;
@@ -114,7 +113,7 @@ internal sealed class ActorRuntime : ISetHost
             Log = log,
             Name = name,
             OnKept = NewKeptReport(name),
-            OnInboxes = counts => _inboxes.OnCounted(name, counts),
+            OnInboxes = counts => _process.Inboxes.OnCounted(name, counts),
             LatestFormat = _actors.LatestFormat,
             OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, name, why)),
             OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, name)),
@@ -181,7 +180,7 @@ internal sealed class ActorRuntime : ISetHost
         var onWaiting = ActorLog.OnceEach(why => ActorLog.MessagesWait(Log, group, why));
         return (call, kept) =>
         {
-            if (kept.Status != InboxStatus.Queued) _inboxes.OnFailed(group, call.Kind, kept.Status);
+            if (kept.Status != InboxStatus.Queued) _process.Inboxes.OnFailed(group, call.Kind, kept.Status);
             if (kept.Status == InboxStatus.Waiting) onWaiting(kept.Error);
             if (kept.Status == InboxStatus.Parked)
                 ActorLog.Parked(Log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Failures, kept.Error);

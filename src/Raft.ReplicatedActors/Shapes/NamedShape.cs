@@ -12,15 +12,13 @@ internal sealed class NamedShape(StoredShape stored)
 {
     private const int HashBits = 48;
 
-    private Shape? _shape;
-
     public StoredShape Stored => stored;
 
     public ulong Id => stored.Id;
 
     public int Version => VersionOf(Id);
 
-    public Shape Shape => _shape ??= Shape.Parse(stored.Text);
+    public Shape Shape => field ??= Shape.Parse(stored.Text);
 
     /// <summary>What has this shape, to begin a sentence.</summary>
     public string Subject => stored.Role switch

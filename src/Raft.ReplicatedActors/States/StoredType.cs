@@ -11,8 +11,6 @@ internal sealed class StoredType
 {
     private readonly JsonContracts _contracts;
     private readonly Func<object, IEnumerable<(object? Key, object? Value)>>? _entries;
-    private StoredType[]? _derived;
-    private StoredType? _element;
 
     public StoredType(JsonTypeInfo json, JsonContracts contracts)
     {
@@ -51,11 +49,11 @@ internal sealed class StoredType
     public Identity Identity { get; }
 
     /// <summary>The type of a collection's elements, or of a dictionary's values; otherwise null.</summary>
-    public StoredType? Element => Json.ElementType is { } element ? _element ??= _contracts.TypeOf(element) : null;
+    public StoredType? Element => Json.ElementType is { } element ? field ??= _contracts.TypeOf(element) : null;
 
     public StoredType? Key => Json.KeyType is { } key ? _contracts.TypeOf(key) : null;
 
-    public StoredType[] Derived => _derived ??=
+    public StoredType[] Derived => field ??=
     [
         .. (Json.PolymorphismOptions?.DerivedTypes ?? []).Where(derived => derived.DerivedType != Type)
             .Select(derived => _contracts.TypeOf(derived.DerivedType)),
@@ -101,8 +99,6 @@ internal sealed class StoredType
 /// <param name="contracts">Those of all types.</param>
 internal sealed class StoredMember(JsonPropertyInfo property, JsonContracts contracts)
 {
-    private StoredType? _type;
-
     public JsonPropertyInfo Property => property;
 
     /// <summary>Its name in the program.</summary>
@@ -114,7 +110,7 @@ internal sealed class StoredMember(JsonPropertyInfo property, JsonContracts cont
     public FieldInfo? Field { get; } = Fields.Behind(property);
 
     /// <summary>Null if the member has a converter of the program.</summary>
-    public StoredType? Type => Converter is not null ? null : _type ??= contracts.TypeOf(property.PropertyType);
+    public StoredType? Type => Converter is not null ? null : field ??= contracts.TypeOf(property.PropertyType);
 
     /// <summary>The class of that converter. JSON wraps it in one of its own for a nullable value.</summary>
     public Type? Converter { get; } = new[]

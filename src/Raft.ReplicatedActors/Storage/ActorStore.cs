@@ -17,7 +17,6 @@ internal sealed class ActorStore
     private const long MaxTicksAhead = TimeSpan.TicksPerHour;
 
     private readonly ActorCatalog _catalog;
-    private long _date;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="recent">Keeps the newest commands for operators.</param>
@@ -57,7 +56,7 @@ internal sealed class ActorStore
     public SlotOwnership Slots { get; } = new();
 
     /// <summary>The date of the newest decision that has one, in ticks.</summary>
-    public long Date => _date;
+    public long Date { get; private set; }
 
     /// <summary>The parts of the decision whose last entry comes next.</summary>
     public List<DecisionPart> Parts { get; } = [];
@@ -115,9 +114,9 @@ internal sealed class ActorStore
     public static long Advance(long date, long reading) => reading < date && date - reading <= MaxTicksAhead ? date : reading;
 
     /// <summary>Returns the reading of a clock, or the date of the newest decision if the clock is behind that.</summary>
-    public DateTimeOffset DateAt(DateTimeOffset reading) => new(Advance(_date, reading.UtcTicks), TimeSpan.Zero);
+    public DateTimeOffset DateAt(DateTimeOffset reading) => new(Advance(Date, reading.UtcTicks), TimeSpan.Zero);
 
-    public void OnDecidedAt(long date) => _date = Advance(_date, date);
+    public void OnDecidedAt(long date) => Date = Advance(Date, date);
 
     /// <summary>Returns the answer to a command that has come before, or comes too late; null for any other.</summary>
     public Outcome? AnswerToRepetition(Call call) => Received.Has(call) ? Outcomes.Done(default) : Calls.AnswerTo(call);
@@ -196,7 +195,7 @@ internal sealed class ActorStore
     private SnapshotHeader? Header()
     {
         if (Version == 0) return null;
-        var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
+        var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = Date };
         if (LogsDecisions) (header.Version, header.VersionAfterUpgrade) = (int.MaxValue, Version);
         (header.IsUpgraded, header.ResyncFrom) = (IsUpgraded, ResyncFrom is null ? null : new ResyncRange { First = ResyncFrom });
         if (Format > 0) (header.Format, header.VersionInFormat, header.VersionAfterUpgrade) = (Format, Version, int.MaxValue);
@@ -223,7 +222,7 @@ internal sealed class ActorStore
         Shapes.Restore(header.Shapes);
         Calls.Restore(header);
         Attempts.Restore(header.Attempts);
-        _date = header.Date;
+        Date = header.Date;
         Events.Restore(header);
     }
 }
