@@ -125,7 +125,7 @@ public sealed class ReplicatedActorsOptions
     public ReplicatedActorsOptions Add<TActor>()
         where TActor : ReplicatedActor
     {
-        KindNames.Add(_kinds, ActorKind.Of<TActor>());
+        KindNames.Add(_kinds, ActorKind.Of(typeof(TActor)));
         return this;
     }
 
@@ -139,7 +139,7 @@ public sealed class ReplicatedActorsOptions
     public ReplicatedActorsOptions Add<TActor>(string storedName)
         where TActor : ReplicatedActor
     {
-        var kind = ActorKind.Of<TActor>();
+        var kind = ActorKind.Of(typeof(TActor));
         kind.GivenName = KindNames.Checked(storedName);
         KindNames.Add(_kinds, kind);
         return this;

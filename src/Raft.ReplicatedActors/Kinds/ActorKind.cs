@@ -69,10 +69,6 @@ internal sealed class ActorKind
     }
 
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
-    public static ActorKind Of<TActor>()
-        where TActor : ReplicatedActor => Of(typeof(TActor));
-
-    /// <inheritdoc cref="Of{TActor}"/>
     public static ActorKind Of(Type actor)
     {
         var kind = new ActorKind(actor);

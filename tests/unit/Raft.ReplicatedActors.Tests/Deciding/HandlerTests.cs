@@ -206,7 +206,7 @@ public sealed class HandlerTests : WorkerTests
         Rejects("call PlaceBy<Worker>", () => New().Add<Worker>().ToCatalog());
         Rejects("Call Add<Worker>() before", () => New().PlaceBy<Worker>(name => name));
         Rejects("HandlerTimeout is", () => new ReplicatedActorsOptions { HandlerTimeout = default }.Add<Quiet>().ToCatalog());
-        Rejects("Worker can't be created: Unable to resolve", () => ActorKind.Of<Worker>().Factory.Try(nothing));
+        Rejects("Worker can't be created: Unable to resolve", () => ActorKind.Of(typeof(Worker)).Factory.Try(nothing));
     }
 
     [Fact]
