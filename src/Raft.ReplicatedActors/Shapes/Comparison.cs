@@ -197,8 +197,7 @@ internal sealed class Comparison
         return later.Where(other => other.Type.Type?.Members is not null && other.Type.Member(name) is null).Any(other =>
             other.Type.HasGivenUp(name) || (other.Of.IsStrict
                 ? !new Comparison(place.Stored.Shape, other.Of.Shape, []).HasAdditions
-                : RenamedMembers.Between(place.Stored, other.Type, later.Select(one => one.Type))
-                    .All(one => one.Removed != name)));
+                : !RenamedMembers.HasHeir(name, place.Stored, other.Type, later.Select(one => one.Type))));
     }
 
     /// <summary>A build writes back the members that it does not know, so a value can have more than its shape.</summary>

@@ -6,22 +6,17 @@ namespace Raft.ReplicatedActors.Shapes;
 /// </summary>
 internal static class RenamedMembers
 {
+    /// <param name="removed">A member of the object that wrote.</param>
     /// <param name="stored">The object that wrote.</param>
     /// <param name="current">The object that reads.</param>
     /// <param name="later">What it was in between. A build that had neither member shows that they are unrelated.</param>
-    public static IEnumerable<(string Removed, string Added)> Between(
-        TypeInShape stored, TypeInShape current, IEnumerable<TypeInShape> later)
+    public static bool HasHeir(string removed, TypeInShape stored, TypeInShape current, IEnumerable<TypeInShape> later)
     {
-        var before = stored.Type!.Members!.Keys;
+        if (current.Knows(removed)) return false;
         var names = current.Type!.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
-        string[] added = [.. current.Type.Members!.Keys.Except(before, names)];
-        foreach (var removed in before.Where(name => !current.Knows(name)))
-        {
-            var heir = added.Where(name => !later.Any(one => HasNeither(one, name, removed)))
-                .OrderByDescending(name => AreSimilar(name, removed))
-                .FirstOrDefault(name => CouldTake(name, current.Member(name)!.Value, removed, stored.Member(removed)!.Value));
-            if (heir is not null) yield return (removed, heir);
-        }
+        var added = current.Type.Members!.Keys.Except(stored.Type!.Members!.Keys, names);
+        return added.Where(name => !later.Any(one => HasNeither(one, name, removed)))
+            .Any(name => CouldTake(name, current.Member(name)!.Value, removed, stored.Member(removed)!.Value));
     }
 
     private static bool HasNeither(TypeInShape type, string one, string other) =>
