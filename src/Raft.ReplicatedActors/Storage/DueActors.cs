@@ -15,9 +15,9 @@ internal sealed class DueActors(StateTables tables)
     /// <summary>By date, kind of work and actor.</summary>
     private readonly StoredMap<bool> _actors = tables.Add(ActorTables.Due, RowFormats.None);
 
-    /// <summary>An actor can appear twice: for its reminders, and for its inbox.</summary>
-    public IEnumerable<DueActor> All => _actors.KeysIn(KeyRange.All).Select(static key =>
-        new DueActor(RowKey.NumberIn(key), key[(RowKey.NumberLength + 1)..], key[RowKey.NumberLength] == OfInbox));
+    /// <summary>An actor can appear twice: for its reminders, and for its inbox. Dates are Unix time in milliseconds.</summary>
+    public IEnumerable<(long Due, string Key)> All => _actors.KeysIn(KeyRange.All).Select(static key =>
+        (RowKey.NumberIn(key), key[(RowKey.NumberLength + 1)..]));
 
     /// <summary>Whether an actor has got another date since the leader last looked.</summary>
     public bool HasChanged { get; set; }
@@ -49,9 +49,3 @@ internal sealed class DueActors(StateTables tables)
     private static long? FirstOf(IReadOnlyList<Reminder>? reminders) =>
         reminders?.Min(reminder => reminder.Dated is { Subscriber: "", Publisher: "" } dated ? dated.Due : (long?)null);
 }
-
-/// <summary>An actor that has work at a date.</summary>
-/// <param name="Due">The date, as Unix time in milliseconds.</param>
-/// <param name="Key">The actor's key.</param>
-/// <param name="IsInbox">Whether the work is a message in its inbox; otherwise it is a reminder.</param>
-internal readonly record struct DueActor(long Due, string Key, bool IsInbox);

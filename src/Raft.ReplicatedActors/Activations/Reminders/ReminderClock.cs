@@ -101,7 +101,7 @@ internal sealed class ReminderClock(
         var room = Math.Min(Window - _underWay.Values.Count(at => now - at < Timeout), MaxUnderWay - _underWay.Count);
         var (fired, wait, isAnyDue) = (new List<string>(), (TimeSpan?)null, false);
         var isFull = sequencer.IsFull;
-        foreach (var (due, key, _) in actors.Due.All)
+        foreach (var (due, key) in actors.Due.All)
         {
             if (due > date)
             {
