@@ -74,9 +74,7 @@ internal sealed class ReplacedKinds(ActorCatalog catalog)
             + $"names are spelled as that type writes them, give {kind.Name} [StoredName(\"{kind.Name}\")].")
         .FirstOrDefault();
 
-    private static string KeyOf(Type actor) => actor.GetInterfaces()
-        .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IActor<>))
-        ?.GenericTypeArguments[0].Name ?? nameof(String);
+    private static string KeyOf(Type actor) => ActorInterface.Of(actor).KeyType?.Name ?? nameof(String);
 
     private Shape Describe()
     {

@@ -10,13 +10,12 @@ internal sealed class ActorInterface
     private static readonly ConcurrentDictionary<Type, ActorInterface> Known = new();
 
     private readonly ActorProxy _prototype;
-    private readonly Type? _key;
 
     private ActorInterface(Type type)
     {
         var proxy = ProxyOf(type);
         (Type, Name, _prototype) = (type, StoredName.Of(type).Local, (ActorProxy)Activator.CreateInstance(proxy)!);
-        _key = Array.Find(type.GetInterfaces(), IsKeyed)?.GenericTypeArguments[0];
+        KeyType = Array.Find(type.GetInterfaces(), IsKeyed)?.GenericTypeArguments[0];
         var messages = proxy.GetNestedTypes()
             .Select(nested => proxy.IsGenericType ? nested.MakeGenericType(proxy.GenericTypeArguments) : nested)
             .ToDictionary(StoredNameAttribute.Of, StringComparer.Ordinal);
@@ -28,6 +27,8 @@ internal sealed class ActorInterface
     }
 
     public Type Type { get; }
+
+    public Type? KeyType { get; }
 
     /// <summary>Its name in stored references.</summary>
     public string Name { get; }
@@ -90,12 +91,12 @@ internal sealed class ActorInterface
     private string NameOf(string key)
     {
         if (ActorName.ProblemOf(key) is { } problem) throw new ArgumentException(problem, nameof(key));
-        if (_key is null || _key == typeof(string)) return key;
-        if (_key == typeof(Guid) && Guid.TryParse(key, out var id)) return id.ToString();
-        return _key == typeof(long) && long.TryParse(key, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
+        if (KeyType is null || KeyType == typeof(string)) return key;
+        if (KeyType == typeof(Guid) && Guid.TryParse(key, out var id)) return id.ToString();
+        return KeyType == typeof(long) && long.TryParse(key, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
             ? number.ToString(CultureInfo.InvariantCulture)
             : throw new ArgumentException(
-                $"The key of {Type.Name} is {(_key == typeof(Guid) ? "a Guid" : "an integer")}, and '{key}' is not.",
+                $"The key of {Type.Name} is {(KeyType == typeof(Guid) ? "a Guid" : "an integer")}, and '{key}' is not.",
                 nameof(key));
     }
 }
