@@ -86,7 +86,7 @@ internal static class SnapshotFormat
     {
         Key = key.Key.Value,
         UsedAt = ToMilliseconds(key.UsedAt),
-        Command = UnsafeByteOperations.UnsafeWrap(key.Command.ToBytes()),
+        Command = UnsafeByteOperations.UnsafeWrap(key.Command.Value.ToBytes()),
         Reply = ToProto(key.Reply),
     };
 

@@ -95,7 +95,7 @@ internal sealed class VersionGate(
 
         // A repetition is recognised by the bytes that its client sends.
         var origin = proposal.Origin is KeyedCommand keyed
-            ? keyed with { Decided = Digest.Read(CommandHash.Of(proposal.Command.Span).ToBytes()) }
+            ? keyed with { Decided = CommandHash.Of(proposal.Command.Span).Value }
             : proposal.Origin;
         return proposal with { Command = _versions!.Mark(proposal.Command, wish.Version), Origin = origin };
     }

@@ -23,6 +23,13 @@ internal readonly record struct Digest(UInt128 High, UInt128 Low)
         BinaryPrimitives.WriteUInt128BigEndian(bytes[(Bytes / 2)..], Low);
     }
 
+    public byte[] ToBytes()
+    {
+        var bytes = new byte[Bytes];
+        Write(bytes);
+        return bytes;
+    }
+
     /// <summary>The bytes in hexadecimal.</summary>
     public override string ToString() => $"{High:x32}{Low:x32}";
 }

@@ -40,12 +40,7 @@ internal static class EntriesCodec
         return proto.ToByteArray();
     }
 
-    public static ByteString BytesOf(Digest hash)
-    {
-        Span<byte> bytes = stackalloc byte[Digest.Bytes];
-        hash.Write(bytes);
-        return ByteString.CopyFrom(bytes);
-    }
+    public static ByteString BytesOf(Digest hash) => UnsafeByteOperations.UnsafeWrap(hash.ToBytes());
 
     /// <summary>Reads entries. They keep their encoded form.</summary>
     /// <exception cref="FormatException">The columns do not match.</exception>

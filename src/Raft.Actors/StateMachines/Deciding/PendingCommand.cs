@@ -32,7 +32,7 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
     public string? Identity => Origin switch
     {
         SessionCommand origin => $"{term.Group}/{term.Cluster}/{origin.Session}/{origin.Sequence}",
-        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.ToBytes())[..HashDigits]}/{origin.Key}",
+        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.Value.ToBytes())[..HashDigits]}/{origin.Key}",
         _ => null,
     };
 
@@ -51,7 +51,7 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
 
     /// <inheritdoc/>
     public void Append(ReadOnlyMemory<byte> decision) => term.Append(
-        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Digest.Read(Hash.ToBytes()) } : Origin);
+        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash.Value } : Origin);
 
     /// <inheritdoc/>
     public void Pass() => term.Pass(this);
