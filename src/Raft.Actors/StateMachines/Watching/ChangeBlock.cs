@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Raft.Actors.Protocol;
 
@@ -53,7 +52,8 @@ internal sealed class ChangeBlock
         if (_written + size > _bytes.Length) return false;
 
         var free = _bytes.AsSpan(_written);
-        new Header(position, isLast, topic.Length, value?.Length ?? DeletedLength).Write(free);
+        var number = isLast ? position.Number : -position.Number;
+        MemoryMarshal.Write(free, new Header(position.Index.Value, number, topic.Length, value?.Length ?? DeletedLength));
         MemoryMarshal.AsBytes(topic.AsSpan()).CopyTo(free[Header.Bytes..]);
         value?.Span.CopyTo(free[(Header.Bytes + (sizeof(char) * topic.Length))..]);
         _last = position;
@@ -77,7 +77,7 @@ internal sealed class ChangeBlock
     /// <summary>Returns the change at an offset.</summary>
     public StoredChange Read(int offset)
     {
-        var header = Header.Read(_bytes.AsSpan(offset));
+        var header = MemoryMarshal.Read<Header>(_bytes.AsSpan(offset));
         var topic = _bytes.AsMemory(offset + Header.Bytes, sizeof(char) * header.TopicLength);
         var valueAt = offset + Header.Bytes + topic.Length;
         if (header.ValueLength == DeletedLength)
@@ -90,28 +90,13 @@ internal sealed class ChangeBlock
         Header.Bytes + (sizeof(char) * topic.Length) + (value?.Length ?? 0);
 
     /// <summary>The number is stored negated unless the change is the last of its command.</summary>
-    private readonly record struct Header(ChangePosition Position, bool IsLast, int TopicLength, int ValueLength)
+    [StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
+    private readonly record struct Header(long Index, int Number, int TopicLength, int ValueLength)
     {
         public const int Bytes = sizeof(long) + (3 * sizeof(int));
 
-        private const int NumberAt = sizeof(long);
-        private const int TopicLengthAt = NumberAt + sizeof(int);
-        private const int ValueLengthAt = TopicLengthAt + sizeof(int);
+        public ChangePosition Position => new(new LogIndex(Index), Math.Abs(Number));
 
-        public static Header Read(ReadOnlySpan<byte> bytes) => new(
-            new ChangePosition(
-                new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes)),
-                Math.Abs(BinaryPrimitives.ReadInt32LittleEndian(bytes[NumberAt..]))),
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[NumberAt..]) > 0,
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[TopicLengthAt..]),
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[ValueLengthAt..]));
-
-        public void Write(Span<byte> bytes)
-        {
-            BinaryPrimitives.WriteInt64LittleEndian(bytes, Position.Index.Value);
-            BinaryPrimitives.WriteInt32LittleEndian(bytes[NumberAt..], IsLast ? Position.Number : -Position.Number);
-            BinaryPrimitives.WriteInt32LittleEndian(bytes[TopicLengthAt..], TopicLength);
-            BinaryPrimitives.WriteInt32LittleEndian(bytes[ValueLengthAt..], ValueLength);
-        }
+        public bool IsLast => Number > 0;
     }
 }
