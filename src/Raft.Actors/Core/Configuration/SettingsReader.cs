@@ -20,27 +20,13 @@ internal sealed class SettingsReader(Config config)
     {
         var text = Text(key);
         if (text.Length == 0) throw new RaftConfigurationException($"{key} is not set.");
-        try
-        {
-            return parse(text);
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException($"{key}: {e.Message}", e);
-        }
+        return Parse(key, () => parse(text));
     }
 
     public IReadOnlyList<RaftMember> Members(string key)
     {
         Require(key);
-        try
-        {
-            return RaftMember.ParseList(config.GetString(key) ?? string.Join(',', config.GetStringList(key)));
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException($"{key}: {e.Message}", e);
-        }
+        return Parse(key, () => RaftMember.ParseList(config.GetString(key) ?? string.Join(',', config.GetStringList(key))));
     }
 
     public TimeSpan Duration(string key, bool canBeOff = false)
@@ -97,6 +83,18 @@ internal sealed class SettingsReader(Config config)
         return value >= min && value <= max
             ? value
             : throw new RaftConfigurationException($"{key} is {value} bytes; it must be {min} to {max}.");
+    }
+
+    private static T Parse<T>(string key, Func<T> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (FormatException e)
+        {
+            throw new RaftConfigurationException($"{key}: {e.Message}", e);
+        }
     }
 
     private T Read<T>(string key, string expected, Func<string, T> parse)
