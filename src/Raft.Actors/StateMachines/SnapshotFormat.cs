@@ -64,17 +64,13 @@ internal static class SnapshotFormat
         };
     }
 
-    private static Proto.OpenSession ToProto(SessionState session)
+    private static Proto.OpenSession ToProto(SessionState session) => new()
     {
-        var proto = new Proto.OpenSession
-        {
-            Id = session.Id.Value,
-            UsedAt = ToMilliseconds(session.UsedAt),
-            Acknowledged = session.Acknowledged,
-        };
-        proto.Replies.Add(session.Replies.Select(reply => new KeptReply { Sequence = reply.Key, Reply = ToProto(reply.Value) }));
-        return proto;
-    }
+        Id = session.Id.Value,
+        UsedAt = ToMilliseconds(session.UsedAt),
+        Acknowledged = session.Acknowledged,
+        Replies = { session.Replies.Select(reply => new KeptReply { Sequence = reply.Key, Reply = ToProto(reply.Value) }) },
+    };
 
     private static SessionState FromProto(Proto.OpenSession p) => new(
         new SessionId(p.Id),

@@ -32,21 +32,17 @@ internal static partial class RaftCodec
 
     private static BootstrapDropped FromProto(BootstrapDroppedMessage p) => new(new ClusterId(p.Cluster));
 
-    private static ClusterExistsMessage ToProto(ClusterExists m)
+    private static ClusterExistsMessage ToProto(ClusterExists m) => new()
     {
-        var proto = new ClusterExistsMessage
-        {
-            Cluster = m.Cluster.Value,
-            From = m.From.Value,
-            Members = ToProto(m.Members),
-            IsFromLeader = m.IsFromLeader,
-            NameTakenAt = m.NameTakenAt,
-            RecoveryNumber = m.RecoveryNumber,
-        };
-        foreach (var voter in m.Voters) proto.Voters.Add(voter.Value);
-        foreach (var incarnation in m.Incarnations) proto.Incarnations.Add(ToProto(incarnation));
-        return proto;
-    }
+        Cluster = m.Cluster.Value,
+        From = m.From.Value,
+        Members = ToProto(m.Members),
+        IsFromLeader = m.IsFromLeader,
+        NameTakenAt = m.NameTakenAt,
+        RecoveryNumber = m.RecoveryNumber,
+        Voters = { m.Voters.Select(voter => voter.Value) },
+        Incarnations = { m.Incarnations.Select(ToProto) },
+    };
 
     private static ClusterExists FromProto(ClusterExistsMessage p) =>
         new(new ClusterId(p.Cluster), new NodeId(p.From), Map(p.Voters, v => new NodeId(v)))
@@ -72,12 +68,8 @@ internal static partial class RaftCodec
 
     private static BootstrapWithdrawn FromProto(BootstrapWithdrawnEvent p) => new(new ClusterId(p.Cluster));
 
-    private static Plan ToProto(BootstrapPlan plan)
-    {
-        var proto = new Plan { Cluster = plan.Cluster.Value };
-        foreach (var participant in plan.Participants) proto.Participants.Add(ToProto(participant));
-        return proto;
-    }
+    private static Plan ToProto(BootstrapPlan plan) =>
+        new() { Cluster = plan.Cluster.Value, Participants = { plan.Participants.Select(ToProto) } };
 
     private static BootstrapPlan PlanOf(Plan? p) => p is not { Participants.Count: > 0 }
         ? throw new FormatException("A plan is missing or has no participants.")
