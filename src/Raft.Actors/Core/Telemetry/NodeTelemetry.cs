@@ -60,14 +60,8 @@ internal sealed class NodeTelemetry : IDisposable
     /// <param name="peer">The peer that answered.</param>
     /// <param name="since">When the message was sent.</param>
     /// <param name="kind"><c>entries</c> or <c>heartbeat</c>.</param>
-    public void RoundTripEnds(NodeId peer, TimeSpan? since, string kind)
-    {
-        if (since is { } start)
-        {
-            var seconds = (_clock.HighResMonotonicClock - start).TotalSeconds;
-            _instruments.RoundTrip.Record(seconds, [_group, _node, Peer(peer), new("raft.append.kind", kind)]);
-        }
-    }
+    public void RoundTripEnds(NodeId peer, TimeSpan since, string kind) =>
+        _instruments.RoundTrip.Record(SecondsSince(since), [_group, _node, Peer(peer), new("raft.append.kind", kind)]);
 
     public void EntriesSent(NodeId peer, int count) => _instruments.AppendEntries.Record(count, _group, _node, Peer(peer));
 
@@ -140,10 +134,7 @@ internal sealed class NodeTelemetry : IDisposable
     public void SnapshotEnds(string step, TimeSpan? since)
     {
         if (since is { } start)
-        {
-            var seconds = (_clock.HighResMonotonicClock - start).TotalSeconds;
-            _instruments.SnapshotDuration.Record(seconds, _group, _node, new("raft.snapshot.step", step));
-        }
+            _instruments.SnapshotDuration.Record(SecondsSince(start), _group, _node, new("raft.snapshot.step", step));
     }
 
     public void SnapshotSize(long bytes) => _instruments.SnapshotSize.Record(bytes, _group, _node);
@@ -158,8 +149,10 @@ internal sealed class NodeTelemetry : IDisposable
 
     private void End(Histogram<double> duration, TimeSpan? since)
     {
-        if (since is { } start) duration.Record((_clock.HighResMonotonicClock - start).TotalSeconds, _group, _node);
+        if (since is { } start) duration.Record(SecondsSince(start), _group, _node);
     }
+
+    private double SecondsSince(TimeSpan start) => (_clock.HighResMonotonicClock - start).TotalSeconds;
 
     private static KeyValuePair<string, object?> Peer(NodeId peer) => new(RaftTelemetry.PeerTag, peer.Value);
 
