@@ -66,7 +66,7 @@ internal sealed class NodeTelemetry : IDisposable
     public void EntriesSent(NodeId peer, int count) => _instruments.AppendEntries.Record(count, _group, _node, Peer(peer));
 
     public void ElectionOver(Election outcome) =>
-        _instruments.Elections.Add(1, _group, _node, new("raft.outcome", Name(outcome)));
+        _instruments.Elections.Add(1, _group, _node, new("raft.outcome", outcome.ToString().ToLowerInvariant()));
 
     public void ReadsAccepted(int count) => _instruments.Reads.Add(count, _group, _node);
 
@@ -155,11 +155,4 @@ internal sealed class NodeTelemetry : IDisposable
     private double SecondsSince(TimeSpan start) => (_clock.HighResMonotonicClock - start).TotalSeconds;
 
     private static KeyValuePair<string, object?> Peer(NodeId peer) => new(RaftTelemetry.PeerTag, peer.Value);
-
-    private static string Name(Election outcome) => outcome switch
-    {
-        Election.Won => "won",
-        Election.Lost => "lost",
-        _ => "undecided",
-    };
 }
