@@ -36,13 +36,13 @@ internal sealed class JournalSpans(NodeTelemetry node)
         _unwritten = [];
     }
 
-    public void WriteEnds()
+    public void WriteEnds(string? failure = null)
     {
         if (_writing.Count == 0) return;
         foreach (var (write, follow) in _writing)
         {
-            Spans.End(write);
-            Spans.End(follow);
+            Spans.End(write, failure);
+            Spans.End(follow, failure);
         }
 
         _writing = [];
@@ -52,12 +52,7 @@ internal sealed class JournalSpans(NodeTelemetry node)
     public void Stop()
     {
         foreach (var (_, follow) in _unwritten) Spans.End(follow, "The node stopped.");
-        foreach (var (write, follow) in _writing)
-        {
-            Spans.End(write, "The node stopped.");
-            Spans.End(follow, "The node stopped.");
-        }
-
-        (_unwritten, _writing) = ([], []);
+        _unwritten = [];
+        WriteEnds("The node stopped.");
     }
 }
