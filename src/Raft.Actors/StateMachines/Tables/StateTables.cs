@@ -98,9 +98,6 @@ internal sealed class GuardedStore(IOrderedStore store) : IStoreReader
 
     public IStoreView OpenView() => new View(this, store.OpenView());
 
-    /// <summary>Records a failure of other work on the store.</summary>
-    public StateLostException Fail(Exception cause) => Failure ??= StateLostException.OfStore(cause);
-
     private TResult Guard<TRequest, TResult>(
         TRequest request, Func<IStoreReader, TRequest, TResult> read, IStoreReader? view = null)
     {
@@ -110,7 +107,7 @@ internal sealed class GuardedStore(IOrderedStore store) : IStoreReader
         }
         catch (IOException e)
         {
-            throw Fail(e);
+            throw Failure ??= StateLostException.OfStore(e);
         }
     }
 
