@@ -316,7 +316,7 @@ internal sealed class StateMachineActor(
     /// <returns>Null if the query is answered later.</returns>
     private ClientReply? Answer(AnswerQueries all, Query query)
     {
-        if (query is RefusedCommand refused) return _state.Answer(refused);
+        if (query is RefusedCommand refused) return _state.Sessions.Answer(refused);
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {

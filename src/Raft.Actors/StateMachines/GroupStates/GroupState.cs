@@ -79,9 +79,6 @@ internal sealed class GroupState
         return _sessions.Apply(entry);
     }
 
-    /// <inheritdoc cref="SessionTable.Answer"/>
-    public ClientReply Answer(RefusedCommand refused) => _sessions.Answer(refused);
-
     /// <summary>Returns effects that are due.</summary>
     public DueEffects Take(GetEffects get)
     {
