@@ -153,7 +153,7 @@ internal sealed class RpcAdmission(
     private bool IsUnsigned(NodeId leader, bool isSigned)
     {
         if (isSigned)
-            node.WarnOnce($"{node.Id} can't follow {leader}, which signs its log. Set {node.Settings.HowToSign}.");
+            node.WarnOnce($"{node.Id} can't follow {leader}, which signs its log. Set {node.Settings.Attached.HowToSign}.");
         return !isSigned;
     }
 

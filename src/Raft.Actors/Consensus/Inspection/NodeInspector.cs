@@ -73,7 +73,7 @@ internal sealed class NodeInspector(
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
         Preference = transfer.Preference,
         IsHibernating = IsHibernating,
-        Host = node.Settings.Host,
+        Host = node.Settings.Attached.Host,
         RoleReason = state.Current.Reason,
         PreVoteRounds = state.Current.PreVoteRounds,
     };

@@ -47,7 +47,7 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
     public void RequireKeys(bool isSigned)
     {
         if (isSigned && settings.Keys is null && !settings.OnlyReports)
-            throw new NodeHaltedException($"its journal is signed. Set {settings.HowToSign}; nothing was changed.");
+            throw new NodeHaltedException($"its journal is signed. Set {settings.Attached.HowToSign}; nothing was changed.");
     }
 
     private static void RequireOwn(string? foreign, string advice = Advice)

@@ -25,7 +25,7 @@ internal sealed partial class RaftNode
         {
             OnRecovering(message);
         }
-        catch (NodeHaltedException) when (_settings.MayBeDropped())
+        catch (NodeHaltedException) when (_settings.Attached.MayBeDropped())
         {
             Log.Warning(
                 "{Node} can't use its journal and waits to learn whether group {Group} was dropped.", Id, _settings.Group);

@@ -16,7 +16,7 @@ internal sealed class LogKeys : IExtension
 
     /// <summary>Sets the keys, before any node starts.</summary>
     /// <param name="keys">The keys; null if the logs are not signed.</param>
-    /// <param name="howToSign">See <see cref="RaftSettings.HowToSign"/>.</param>
+    /// <param name="howToSign">See <see cref="NodeAttachments.HowToSign"/>.</param>
     public void Use(INodeKeys? keys, string howToSign) => _given = (keys, howToSign);
 
     /// <summary>Returns the settings of a node with the keys, unless they have their own.</summary>

@@ -4,7 +4,7 @@ namespace Raft.Actors.Configuration;
 
 /// <summary>
 /// What a node gets from its host, its journal and its transport, and not from the configuration. <see cref="RaftSettings"/>
-/// documents each property.
+/// documents the properties that it passes on.
 /// </summary>
 internal sealed record NodeAttachments
 {
@@ -16,6 +16,7 @@ internal sealed record NodeAttachments
 
     public Func<string?> WhyNoBootstrap { get; init; } = static () => null;
 
+    /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>
     public Func<bool> MayBeDropped { get; init; } = static () => false;
 
     /// <summary>Whether a node of this cluster may begin an election now. It can follow a leader and vote in any case.</summary>
@@ -29,8 +30,10 @@ internal sealed record NodeAttachments
 
     public INodeKeys? Keys { get; init; }
 
+    /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>
     public string HowToSign { get; init; } = RaftSettings.SignLogOption;
 
+    /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
     public string? Host { get; init; }
 
     public ClusterRecovery? Recovery { get; init; }

@@ -114,20 +114,11 @@ public sealed partial class RaftSettings
     /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
     internal Func<string?> WhyNoBootstrap => Attached.WhyNoBootstrap;
 
-    /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>
-    internal Func<bool> MayBeDropped => Attached.MayBeDropped;
-
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => Attached.Keys; init => Attached = Attached with { Keys = value }; }
 
-    /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>
-    internal string HowToSign => Attached.HowToSign;
-
     /// <summary>Whether the node only reads its journal and reports its status. It starts no state machine.</summary>
     internal bool OnlyReports { get => field || Keys is { CanSign: false }; init; }
-
-    /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
-    internal string? Host => Attached.Host;
 
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
     public ClusterRecovery? Recovery { get => Attached.Recovery; init => Attached = Attached with { Recovery = value }; }
