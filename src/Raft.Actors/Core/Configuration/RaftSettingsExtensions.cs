@@ -5,20 +5,8 @@ namespace Raft.Actors.Configuration;
 /// <summary>Gives settings their <see cref="NodeAttachments"/>. Each method returns a copy.</summary>
 internal static class RaftSettingsExtensions
 {
-    /// <summary>For a node on a machine or in a container with this host name.</summary>
-    public static RaftSettings On(this RaftSettings settings, string host) =>
-        settings.Attach(settings.Attached with { Host = host });
-
-    /// <summary>For a group of the catalogue.</summary>
-    public static RaftSettings OfCreatedGroup(
-        this RaftSettings settings, Func<string?> whyNoBootstrap, Func<bool> mayBeDropped) =>
-        settings.Attach(settings.Attached with { WhyNoBootstrap = whyNoBootstrap, MayBeDropped = mayBeDropped });
-
     public static RaftSettings CampaigningIf(this RaftSettings settings, Predicate<ClusterId> mayCampaign) =>
         settings.Attach(settings.Attached with { MayCampaign = mayCampaign });
-
-    public static RaftSettings LeadingAloneIf(this RaftSettings settings, Func<bool> mayLeadAlone) =>
-        settings.Attach(settings.Attached with { MayLeadAlone = mayLeadAlone });
 
     /// <summary>For another state of the journal: what it lost, or null for nothing.</summary>
     public static RaftSettings With(this RaftSettings settings, string? journalLoss) =>

@@ -188,10 +188,14 @@ internal sealed class ReplicaReconciler
         if (replica.Runs) return;
         string? WhyNoBootstrap() =>
             first.Length > 0 || !_settings.IsPlacementOn ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
-        RaftSettings Guarded(RaftSettings settings) => settings
-            .OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)).WithRecovery(recovery ?? settings.Recovery)
-            .CampaigningIf(cluster => Campaigns?.Allows(entry.Id, cluster) != false)
-            .LeadingAloneIf(() => _sole.MayLead(replica.Entry));
+        RaftSettings Guarded(RaftSettings settings) => settings.Attach(settings.Attached with
+        {
+            WhyNoBootstrap = WhyNoBootstrap,
+            MayBeDropped = () => MayBeGone(replica),
+            Recovery = recovery ?? settings.Recovery,
+            MayCampaign = cluster => Campaigns?.Allows(entry.Id, cluster) != false,
+            MayLeadAlone = () => _sole.MayLead(replica.Entry),
+        });
         await _process.StartAsync(entry, first, Guarded).ConfigureAwait(false);
         (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
     }
