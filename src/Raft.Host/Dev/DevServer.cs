@@ -1,6 +1,5 @@
 using Raft.Actors.Groups;
 using Raft.Host.Hosting;
-using Raft.Host.Http;
 using Raft.Programs.Addresses;
 
 namespace Raft.Host.Dev;
@@ -11,16 +10,13 @@ internal static class DevServer
     /// <summary>Starts the server, with the routes that inject faults and slow time down.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     public static Task<NodeServer> StartAsync(DevCluster cluster, DevNode node) => NodeServer.StartAsync(
-        RaftApi.Build(
-            new DevGroup(node, cluster.Observer, cluster.Motion),
-            () => node.Down is { } down ? throw new NodeDownException(down) : node.Client,
-            node.Options.Http,
-            ProcessTransport.Serve(node.Options.Api, cluster.Observer.Inspection.System, warningOfPeers: null),
-            more: routes =>
-            {
-                new FaultRoutes(cluster).Map(routes);
-                new MotionRoutes(cluster.Motion).Map(routes);
-            }),
+        new DevGroup(node, cluster.Observer, cluster.Motion),
+        () => node.Down is { } down ? throw new NodeDownException(down) : node.Client,
         node.Options.Http,
-        node.Options.Api);
+        ProcessTransport.Serve(node.Options.Api, cluster.Observer.Inspection.System, warningOfPeers: null),
+        more: routes =>
+        {
+            new FaultRoutes(cluster).Map(routes);
+            new MotionRoutes(cluster.Motion).Map(routes);
+        });
 }

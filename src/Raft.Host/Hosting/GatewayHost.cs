@@ -69,7 +69,7 @@ internal sealed class GatewayHost : IRunningSystem
             var client = gateway.CreateClient();
             tools?.Invoke(system, gateway, client);
             var api = ProcessTransport.Serve(options.Api, system, options.Security.Warning(options.Remote));
-            var server = await NodeServer.StartAsync(gateway, client, options.Http, api).ConfigureAwait(false);
+            var server = await NodeServer.StartAsync(gateway, () => client, options.Http, api).ConfigureAwait(false);
             var joining = new JoiningOptions
             {
                 Seeds = options.Seeds,

@@ -23,22 +23,16 @@ internal sealed class NodeServer(WebApplication app, ApiOptions options) : IAsyn
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     public static Task<NodeServer> StartAsync(NodeHost node) => StartAsync(
         node.Group,
-        node.Client,
+        () => node.Client,
         node.Options.Http,
         ProcessTransport.Serve(node.Options.Api, node.System, node.Options.Security.Warning(node.Options.Remote)));
 
-    /// <summary>Starts the server for a group.</summary>
+    /// <summary>Starts the server for a group, with the arguments of <see cref="RaftApi.Build"/>.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
-    public static Task<NodeServer> StartAsync(IRaftGroup group, IRaftClient client, HostPort http, ApiOptions options) =>
-        StartAsync(RaftApi.Build(group, client, http, options), http, options);
-
-    /// <summary>Starts a server that has been built before.</summary>
-    /// <param name="app">The server.</param>
-    /// <param name="http">The address to listen on.</param>
-    /// <param name="options">The path of its API.</param>
-    /// <exception cref="AddressException">It can't listen on the address.</exception>
-    public static async Task<NodeServer> StartAsync(WebApplication app, HostPort http, ApiOptions options)
+    public static async Task<NodeServer> StartAsync(
+        IRaftGroup group, Func<IRaftClient> client, HostPort http, ApiOptions options, Action<IEndpointRouteBuilder>? more = null)
     {
+        var app = RaftApi.Build(group, client, http, options, more);
         try
         {
             await app.StartAsync().ConfigureAwait(false);

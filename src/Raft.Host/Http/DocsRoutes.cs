@@ -4,7 +4,7 @@ using Raft.Host.Api;
 
 namespace Raft.Host.Http;
 
-/// <summary>Serves <c>/openapi.json</c> and <c>/docs</c>, which shows it with the bundled Swagger UI.</summary>
+/// <summary>Serves <c>/docs</c>, which shows <c>/openapi.json</c> with the bundled Swagger UI.</summary>
 internal static class DocsRoutes
 {
     /// <summary>
@@ -38,9 +38,6 @@ internal static class DocsRoutes
             });
         });
     }
-
-    /// <summary>Adds the route of the document.</summary>
-    public static void Map(IEndpointRouteBuilder routes, ApiOptions options) => routes.MapOpenApi(options.DocumentPath);
 
     /// <summary>Puts a link to the dashboard above Swagger UI, which has no option for one.</summary>
     private static MemoryStream WithWayBack(Stream template, string dashboard)

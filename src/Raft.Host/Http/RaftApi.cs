@@ -29,23 +29,16 @@ internal static class RaftApi
     /// reads no configuration files or variables of ASP.NET Core and leaves signals such as Ctrl+C to the caller.
     /// </summary>
     /// <param name="group">The node or the gateway. The caller stops it after the API.</param>
-    /// <param name="client">The client for reads and writes. The caller disposes it after the API.</param>
+    /// <param name="client">Returns the current client; throws a <see cref="RequestProblemException"/> if there is none.</param>
     /// <param name="listener">
     /// The address to listen on, such as <c>127.0.0.1:8080</c>. Port 0 takes a free port, which <c>Urls</c> names after
     /// the start. With a host that is neither an IP address nor <c>localhost</c>, the API listens on all addresses.
     /// </param>
     /// <param name="options">The path and description of the API.</param>
-    public static WebApplication Build(IRaftGroup group, IRaftClient client, HostPort listener, ApiOptions options) =>
-        Build(group, () => client, listener, options, more: _ => { });
-
-    /// <summary>Creates the API for a node that it outlives, with additional routes.</summary>
-    /// <param name="group">The node.</param>
-    /// <param name="client">Returns the current client; throws a <see cref="RequestProblemException"/> if there is none.</param>
-    /// <param name="listener">The address to listen on.</param>
-    /// <param name="options">The path and description of the API.</param>
     /// <param name="more">Maps additional routes under the prefix of the API.</param>
     public static WebApplication Build(
-        IRaftGroup group, Func<IRaftClient> client, HostPort listener, ApiOptions options, Action<IEndpointRouteBuilder> more)
+        IRaftGroup group, Func<IRaftClient> client, HostPort listener, ApiOptions options,
+        Action<IEndpointRouteBuilder>? more = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions
         {
@@ -76,7 +69,7 @@ internal static class RaftApi
         ProgramRoutes.Map(routes, group, options);
         if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes, allowChanges: true);
         if (tokens is not null && logins is not null) new LoginRoutes(logins, tokens, audit, options).Map(routes);
-        more(routes);
+        more?.Invoke(routes);
         api.MapRaftHealthChecks(Health);
         DashboardRoutes.Map(api, new DashboardPage
         {
@@ -85,7 +78,7 @@ internal static class RaftApi
             Document = options.DocumentPath,
             Links = [.. options.DocsPath is { } docs ? [docs] : Array.Empty<string>(), options.DocumentPath, $"{Health}/ready"],
         });
-        DocsRoutes.Map(api, options);
+        api.MapOpenApi(options.DocumentPath);
         NodeMetrics.Map(api);
         return api;
     }

@@ -111,7 +111,8 @@ public sealed class StoreAccessTests
     {
         await using var node = await TestNode.StartAsync();
         await new KeyValueClient(node.Client).Leases.GrantAsync(TimeSpan.FromHours(1));
-        await using var api = RaftApi.Build(node.Group, node.Client, new("127.0.0.1", 0), new ApiOptions { MaxWatches = 1 });
+        await using var api = RaftApi.Build(
+            node.Group, () => node.Client, new("127.0.0.1", 0), new ApiOptions { MaxWatches = 1 });
         await api.StartAsync();
         var url = api.Urls.Single();
         using var gone = new CancellationTokenSource();

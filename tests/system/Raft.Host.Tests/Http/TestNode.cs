@@ -139,7 +139,7 @@ internal sealed class TestNode : IAsyncDisposable
         var client = contact is null
             ? group.CreateClient()
             : RaftClient.Create(system, [contact(system, group)], settings.Client);
-        var api = RaftApi.Build(served?.Invoke(group) ?? group, client, new("127.0.0.1", 0), options ?? new ApiOptions());
+        var api = RaftApi.Build(served?.Invoke(group) ?? group, () => client, new("127.0.0.1", 0), options ?? new ApiOptions());
         await api.StartAsync();
         return new TestNode(system, group, client, api);
     }
