@@ -28,22 +28,13 @@ internal sealed class NodeApi : IDisposable
     /// <summary>The number of nodes left to try. None once a node has answered: a command sees one node's state.</summary>
     private int _untried;
 
-    /// <param name="node">The URL of the dashboard.</param>
-    /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
-    /// <param name="option">The option that names the node.</param>
-    public NodeApi(Uri node, string prefix = ApiOptions.DefaultPrefix, string option = "--node")
-        : this([node], prefix, option)
-    {
-    }
-
     /// <param name="nodes">The URLs of dashboards. All requests go to the first one that answers.</param>
-    /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
     /// <param name="option">The option that names the nodes.</param>
-    /// <param name="variables">The certificates and the token; null for those of the environment.</param>
-    public NodeApi(IReadOnlyList<Uri> nodes, string prefix, string option = "--node", Variables? variables = null)
+    /// <param name="variables">The prefix, the certificates and the token; null for those of the environment.</param>
+    public NodeApi(IReadOnlyList<Uri> nodes, string option = "--node", Variables? variables = null)
     {
         _variables = variables ?? new Variables(Environment.GetEnvironmentVariable);
-        _prefix = prefix;
+        _prefix = ApiEnvironment.Prefix(_variables);
         _option = option;
         _untried = nodes.Count - 1;
         _nodes = new Failover([.. nodes.Select((node, i) => Connect(node, isLast: i == nodes.Count - 1))], TimeProvider.System);

@@ -8,11 +8,10 @@ internal static class NodeEvents
 {
     /// <summary>Returns all events and failures, without end.</summary>
     /// <param name="follower">The nodes.</param>
-    /// <param name="prefix">The path prefix of the API.</param>
     /// <param name="pathAfter">Returns the path for the id of the last event, which is null at first.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     public static async IAsyncEnumerable<StreamItem> FollowAsync(
-        EventFollower follower, string prefix, Func<string?, string> pathAfter,
+        EventFollower follower, Func<string?, string> pathAfter,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         NodeApi? api = null;
@@ -20,7 +19,7 @@ internal static class NodeEvents
         {
             // A watch can outlive a CA or a root token, so each connection reads them again.
             api?.Dispose();
-            api = new NodeApi(node, prefix);
+            api = new NodeApi([node]);
             return api.OpenAsync(pathAfter(lastId), cancellation);
         }
 

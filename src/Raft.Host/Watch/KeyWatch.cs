@@ -8,9 +8,8 @@ namespace Raft.Host.Watch;
 
 /// <summary>Follows <c>/api/changes</c> of one node, and goes on at the next one without a gap when that node fails.</summary>
 /// <param name="nodes">The nodes; at least one.</param>
-/// <param name="prefix">The path prefix of the API.</param>
 /// <param name="onFailure">Called with the reason when a node fails.</param>
-internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<string> onFailure)
+internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, Action<string> onFailure)
 {
     /// <summary>Returns the event of each change without end.</summary>
     /// <param name="keys">The query parameters that select the keys.</param>
@@ -24,7 +23,7 @@ internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<s
     {
         var (hasBegun, failures) = (false, 0);
         var follower = new EventFollower(nodes, EventFollower.ChangesSilence, TimeProvider.System);
-        var items = NodeEvents.FollowAsync(follower, prefix, id => $"/api/changes?{keys}&after={id ?? after}", cancellationToken);
+        var items = NodeEvents.FollowAsync(follower, id => $"/api/changes?{keys}&after={id ?? after}", cancellationToken);
         await foreach (var (_, item, failure) in items.ConfigureAwait(false))
         {
             if (failure is null)

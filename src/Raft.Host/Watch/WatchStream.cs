@@ -1,14 +1,12 @@
 using System.Runtime.CompilerServices;
 using Raft.Client;
-using Raft.Host.Api;
 using Raft.Host.Client;
 
 namespace Raft.Host.Watch;
 
 /// <summary>Follows <c>/api/events</c> of one node, and of the next one when that node is gone.</summary>
 /// <param name="nodes">The nodes; at least one.</param>
-/// <param name="prefix">The path prefix of the API.</param>
-internal sealed class WatchStream(IReadOnlyList<Uri> nodes, string prefix = ApiOptions.DefaultPrefix)
+internal sealed class WatchStream(IReadOnlyList<Uri> nodes)
 {
     /// <summary>A node sends a sample every second.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
@@ -48,6 +46,6 @@ internal sealed class WatchStream(IReadOnlyList<Uri> nodes, string prefix = ApiO
             : new CommandFailedException($"{nodes[0]} sent no events. Is it a raft node?");
     }
 
-    private IAsyncEnumerable<StreamItem> ItemsAsync(EventFollower follower, CancellationToken cancellationToken) =>
-        NodeEvents.FollowAsync(follower, prefix, _ => "/api/events", cancellationToken);
+    private static IAsyncEnumerable<StreamItem> ItemsAsync(EventFollower follower, CancellationToken cancellationToken) =>
+        NodeEvents.FollowAsync(follower, _ => "/api/events", cancellationToken);
 }

@@ -33,7 +33,9 @@ internal static class WatchCommand
 
     private static async Task<int> RunAsync(Uri[] nodes, bool isOnce, TextWriter output, CancellationToken cancellationToken)
     {
-        var stream = new WatchStream(nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
+        // The full screen would hide the refusal of a wrong prefix.
+        _ = ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable));
+        var stream = new WatchStream(nodes);
         if (isOnce) Print(output, await stream.FirstAsync(cancellationToken).ConfigureAwait(false));
         else await WatchAsync(stream, output, cancellationToken).ConfigureAwait(false);
         return ExitCode.Done;

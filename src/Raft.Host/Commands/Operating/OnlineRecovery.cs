@@ -1,11 +1,9 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
-using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Operating;
 
@@ -41,9 +39,9 @@ internal sealed class OnlineRecovery
     public bool IsMeant(ParseResult parsed) => parsed.GetResult(_lost) is { Implicit: false };
 
     /// <exception cref="CommandFailedException">The service refused, the operator declined, or a group stays down.</exception>
-    public async Task<int> RunAsync(ParseResult parsed, Variables variables, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        using var api = new NodeApi(parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(variables));
+        using var api = new NodeApi(parsed.GetRequiredValue(_node));
         var (call, lost) = (new ClientCall(parsed, api, IsJson: false), string.Join(',', parsed.GetRequiredValue(_lost)));
         var (path, query) = ($"{PlacementCommand.Path}/recovery", $"?lost={Uri.EscapeDataString(lost)}");
         var (plan, _) = await call.Api.GetAsync<RecoveryAnswer>(path + query, cancellationToken)

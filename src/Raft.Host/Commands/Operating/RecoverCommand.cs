@@ -47,7 +47,7 @@ internal static class RecoverCommand
         var online = new OnlineRecovery(command, yes, floor);
         return command.SetReportingAction((parsed, cancellationToken) =>
         {
-            if (online.IsMeant(parsed)) return online.RunAsync(parsed, variables, cancellationToken);
+            if (online.IsMeant(parsed)) return online.RunAsync(parsed, cancellationToken);
             var request = new RecoverRequest(parsed.GetRequiredValue(data), parsed.GetValue(members) ?? [], parsed.GetValue(yes))
             {
                 Floor = floor.Of(parsed),

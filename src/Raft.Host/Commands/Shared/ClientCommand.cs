@@ -1,9 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.Groups;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
-using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Shared;
 
@@ -70,8 +68,7 @@ internal sealed class ClientCommand : Command
     public ClientCommand Does(Func<ClientCall, CancellationToken, Task<int>> action) =>
         this.SetReportingAction(async (parsed, token) =>
         {
-            using var api = new NodeApi(
-                parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)))
+            using var api = new NodeApi(parsed.GetRequiredValue(_node))
             {
                 OnFailover = why => Terminal.WriteLine(parsed.InvocationConfiguration.Error, $"raft: {why}", Tone.Warning),
             };

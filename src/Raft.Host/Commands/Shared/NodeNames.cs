@@ -1,6 +1,5 @@
 using System.CommandLine.Completions;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Programs.Configuration;
 
@@ -18,7 +17,7 @@ internal static class NodeNames
         try
         {
             if (context.ParseResult.GetValue<Uri[]>("--node") is not { Length: > 0 } nodes) return [];
-            using var api = new NodeApi(nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
+            using var api = new NodeApi(nodes);
             using var timeout = new CancellationTokenSource(Timeout);
             var (cluster, _) = api.GetAsync<ClusterAnswer>("/api/cluster", timeout.Token).GetAwaiter().GetResult();
             return cluster.Nodes.Select(n => new CompletionItem(n.NodeId));

@@ -1,7 +1,5 @@
 using System.CommandLine;
-using Raft.Host.Api;
 using Raft.Host.Commands.Shared;
-using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Testing;
 
@@ -66,8 +64,7 @@ internal static class BenchCommand
                 parsed.GetResult(warmup) is null ? null : parsed.GetValue(warmup));
             var run = new BenchRun(load, parsed.GetValue(json), parsed.InvocationConfiguration);
             return parsed.GetValue(urls) is { Length: > 0 } nodes
-                ? run.OverHttpAsync(
-                    nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)), cancellationToken)
+                ? run.OverHttpAsync(nodes, cancellationToken)
                 : run.EmbeddedAsync(
                     parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", parsed.GetValue(tls), cancellationToken);
         });

@@ -28,13 +28,12 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
 
     /// <summary>Measures a running cluster, and removes the keys afterwards.</summary>
     /// <param name="urls">The URLs of nodes or gateways.</param>
-    /// <param name="apiPrefix">The path prefix of their API.</param>
     /// <param name="cancellationToken">Ends the run.</param>
     /// <returns>The exit code.</returns>
     /// <exception cref="CommandFailedException">The cluster does not respond or accepts no writes.</exception>
-    public async Task<int> OverHttpAsync(IReadOnlyList<Uri> urls, string apiPrefix, CancellationToken cancellationToken)
+    public async Task<int> OverHttpAsync(IReadOnlyList<Uri> urls, CancellationToken cancellationToken)
     {
-        using var target = new HttpBenchTarget(urls, load.Clients, apiPrefix);
+        using var target = new HttpBenchTarget(urls, load.Clients);
         await target.CheckAsync(cancellationToken);
         try
         {

@@ -25,15 +25,14 @@ internal sealed class HttpBenchTarget : IBenchTarget, IDisposable
 
     /// <param name="urls">The URLs of nodes or gateways. The clients use them in turn.</param>
     /// <param name="clients">The number of clients.</param>
-    /// <param name="apiPrefix">The path prefix of the API, relative to the URLs.</param>
-    /// <param name="variables">The certificates and the token; null for those of the environment.</param>
-    public HttpBenchTarget(IReadOnlyList<Uri> urls, int clients, string apiPrefix, Variables? variables = null)
+    /// <param name="variables">The prefix of the API, the certificates and the token; null for those of the environment.</param>
+    public HttpBenchTarget(IReadOnlyList<Uri> urls, int clients, Variables? variables = null)
     {
         _urls = urls;
         _clients =
         [
             .. Enumerable.Range(0, Math.Max(clients, urls.Count))
-                .Select(i => new NodeApi([urls[i % urls.Count]], apiPrefix, NodeOption.Urls, variables)),
+                .Select(i => new NodeApi([urls[i % urls.Count]], NodeOption.Urls, variables)),
         ];
     }
 

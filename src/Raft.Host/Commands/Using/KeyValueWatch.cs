@@ -1,12 +1,10 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
 using Raft.Host.Watch;
-using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Using;
 
@@ -60,10 +58,9 @@ internal static class KeyValueWatch
         bool isJson,
         CancellationToken cancellationToken)
     {
-        var prefix = ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable));
-        var watch = new KeyWatch(nodes, prefix, reason => Terminal.WriteLine(
+        var watch = new KeyWatch(nodes, reason => Terminal.WriteLine(
             console.Error, $"raft: {Terminal.Printable(reason.TrimEnd('.'))}; the watch resumes from there.", Tone.Warning));
-        using var api = new NodeApi(nodes[0], prefix);
+        using var api = new NodeApi([nodes[0]]);
         await foreach (var item in watch.ReadAsync(keys, after, cancellationToken).ConfigureAwait(false))
         {
             var change = api.Parse<ChangeAnswer>(item.Data);

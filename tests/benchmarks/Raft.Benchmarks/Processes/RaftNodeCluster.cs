@@ -4,7 +4,6 @@ using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Remote.Security;
 using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands.Testing;
 using Raft.Programs.Configuration;
@@ -138,8 +137,7 @@ internal sealed class RaftNodeCluster : IKeyCluster
         var urls = Route.Choose(setup.Through, Nodes.Urls, leader);
         if (setup.HasContenders) _contenders = new RaftContenders(urls, setup.Clients);
         _target = new HttpBenchTarget(
-            [.. urls.Select(url => new Uri(url))], setup.Clients, ApiOptions.DefaultPrefix,
-            new Variables(ofClients.GetValueOrDefault));
+            [.. urls.Select(url => new Uri(url))], setup.Clients, new Variables(ofClients.GetValueOrDefault));
     }
 
     private async Task<string> CreateTokenAsync(string url, CancellationToken cancellationToken)

@@ -45,7 +45,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
     [Fact]
     public async Task The_warm_up_learns_from_the_metrics_of_a_node_how_long_it_has_compiled()
     {
-        using var node = new NodeApi(new Uri(cluster.Urls[0]));
+        using var node = new NodeApi([new Uri(cluster.Urls[0])]);
 
         Assert.NotNull(Warmup.CompiledIn(await node.SendAsync(HttpMethod.Get, "/metrics", CancellationToken.None)));
     }

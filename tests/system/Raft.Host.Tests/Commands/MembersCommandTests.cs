@@ -138,7 +138,7 @@ public sealed class MembersCommandTests
             Seen = [Leader("n2", "n3", "n4"), four],
             OnChange = ChangingGroup.Refuse,
         });
-        using var api = new NodeApi(node.Url);
+        using var api = new NodeApi([node.Url]);
         var request = new MembersRequest(MembersChange.Add(new("n4")));
 
         Assert.False(await new MembersChanging(CallOf(api), request).EnsureAsync(waits: true, CancellationToken.None));
@@ -206,7 +206,7 @@ public sealed class MembersCommandTests
     public async Task A_change_without_progress_is_not_awaited_for_ever()
     {
         await using var node = await StartAsync(WithLearner);
-        using var api = new NodeApi(node.Url);
+        using var api = new NodeApi([node.Url]);
         var request = new MembersRequest(MembersChange.Remove(new("n3")));
         var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
 
@@ -222,7 +222,7 @@ public sealed class MembersCommandTests
     {
         await using var node = await TestNode.StartAsync(
             served: group => new ChangingGroup(group) { Seen = [Three], OnChange = ChangingGroup.Refuse });
-        using var api = new NodeApi(node.Url);
+        using var api = new NodeApi([node.Url]);
         var request = new MembersRequest(MembersChange.Remove(new("leaderless")));
         var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
 

@@ -17,7 +17,7 @@ public class KeyWatchTests
         await using var cluster = await NodeCluster.StartAsync(Runner, data);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var failures = new List<string>();
-        var watch = new KeyWatch([.. cluster.Urls.Select(url => new Uri(url))], "/api", failures.Add);
+        var watch = new KeyWatch([.. cluster.Urls.Select(url => new Uri(url))], failures.Add);
         await using var changes = watch.ReadAsync("prefix=k", after: "0", timeout.Token).GetAsyncEnumerator(timeout.Token);
 
         await PutAsync(cluster.Urls[1], "k1");
