@@ -64,9 +64,8 @@ internal static class GroupsCommand
         command.Does(async (call, cancellationToken) =>
         {
             var group = call.Parsed.GetRequiredValue(name);
-            if (!call.Parsed.GetValue(yes)
-                && !await Confirmation.IsGivenAsync(group, call.Error, cancellationToken).ConfigureAwait(false))
-                throw new CommandFailedException("nothing was changed.");
+            if (!call.Parsed.GetValue(yes))
+                await Confirmation.RequireAsync(group, call.Error, cancellationToken).ConfigureAwait(false);
             await call.Api.SendAsync(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(group)}", cancellationToken)
                 .ConfigureAwait(false);
             if (!call.IsJson) Terminal.WriteLine(call.Out, $"{group} is dropped, and all nodes delete its data.", Tone.Good);

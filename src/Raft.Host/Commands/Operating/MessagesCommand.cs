@@ -109,8 +109,7 @@ internal static class MessagesCommand
         var what = order.Id is null ? $"all {order.Status} messages" : $"the message {order.Id}";
         var whose = order.Name is null ? $"every {order.Kind ?? "actor"}" : $"{order.Kind} {order.Name}";
         await call.Error.WriteLineAsync(Terminal.Printable($"This ends {what} of {whose} for good.")).ConfigureAwait(false);
-        if (!await Confirmation.IsGivenAsync(Discard, call.Error, cancellationToken).ConfigureAwait(false))
-            throw new CommandFailedException("nothing was changed.");
+        await Confirmation.RequireAsync(Discard, call.Error, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Each request takes one page, so that none outlasts its timeout.</summary>

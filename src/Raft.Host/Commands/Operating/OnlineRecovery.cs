@@ -49,9 +49,7 @@ internal sealed class OnlineRecovery
         PlacementText.WriteRecovery(call.Out, plan);
         if (plan.Groups.Count > 0)
         {
-            if (!parsed.GetValue(_yes)
-                && !await Confirmation.IsGivenAsync(lost, call.Out, cancellationToken).ConfigureAwait(false))
-                throw new CommandFailedException("nothing was changed.");
+            if (!parsed.GetValue(_yes)) await Confirmation.RequireAsync(lost, call.Out, cancellationToken).ConfigureAwait(false);
             var (index, term) = _floor.Of(parsed);
             using var request =
                 new HttpRequestMessage(HttpMethod.Post, $"{path}/{plan.Plan}{query}&indexFloor={index}&termFloor={term}");

@@ -167,8 +167,7 @@ internal sealed record RecoverRequest(string Folder, IReadOnlyList<NodeId> Membe
         RecoverText.WriteConsequences(output, groups[0], others);
         if (Abandoned.Count > 0)
             await output.WriteLineAsync($"Lost, unless {node} has them: {string.Join(", ", Abandoned)}.").ConfigureAwait(false);
-        return IsConfirmed || await Confirmation.IsGivenAsync(node.Value, output, cancellationToken).ConfigureAwait(false)
-            ? others
-            : throw new CommandFailedException("nothing was changed.");
+        if (!IsConfirmed) await Confirmation.RequireAsync(node.Value, output, cancellationToken).ConfigureAwait(false);
+        return others;
     }
 }
