@@ -48,9 +48,7 @@ internal static class MembersCommand
         {
             Description = "Add it without a vote, until raft members promote gives it one.",
         };
-        var command = members.AddSubcommand("add", "Add a node. It gets a vote as soon as it has caught up.");
-        command.Add(node);
-        command.Add(learner);
+        var command = members.AddSubcommand("add", "Add a node. It gets a vote as soon as it has caught up.", node, learner);
         DoesChange(command, parsed => new(
             parsed.GetValue(learner) ? MembersChangeKind.AddLearner : MembersChangeKind.Add, new(parsed.GetRequiredValue(node))));
     }
@@ -59,9 +57,8 @@ internal static class MembersCommand
     {
         var old = Node("OLD", "The voter to replace. It may already be gone.");
         var by = Node("NEW", "The node that takes its place: a learner, or a running node without a cluster.");
-        var command = members.AddSubcommand("replace", "Replace a voter with another node once that node has caught up.");
-        command.Add(old);
-        command.Add(by);
+        var command = members.AddSubcommand(
+            "replace", "Replace a voter with another node once that node has caught up.", old, by);
         DoesChange(command, parsed => MembersChange.Replace(new(parsed.GetRequiredValue(old)), new(parsed.GetRequiredValue(by))));
     }
 
@@ -69,8 +66,7 @@ internal static class MembersCommand
         ClientCommand members, string name, string description, string ofNode, Func<NodeId, MembersChange> change)
     {
         var node = Node("NODE", ofNode);
-        var command = members.AddSubcommand(name, description);
-        command.Add(node);
+        var command = members.AddSubcommand(name, description, node);
         DoesChange(command, parsed => change(new(parsed.GetRequiredValue(node))));
     }
 

@@ -49,11 +49,10 @@ internal sealed class RemoteMembers(ClientCall call, bool waits) : ServiceMember
 
     public override async Task SetDrainedAsync(NodeId node, bool isDrained, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(
-            isDrained ? HttpMethod.Put : HttpMethod.Delete, $"{PlacementCommand.Path}/drained/{node}");
         try
         {
-            (await call.Api.SendAsync(request, cancellation).ConfigureAwait(false)).Dispose();
+            var method = isDrained ? HttpMethod.Put : HttpMethod.Delete;
+            await call.Api.SendAsync(method, $"{PlacementCommand.Path}/drained/{node}", cancellation).ConfigureAwait(false);
         }
         catch (CommandFailedException e) when (e.IsNotFound && !e.IsUnknownPath)
         {

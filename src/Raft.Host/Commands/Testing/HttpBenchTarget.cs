@@ -134,11 +134,9 @@ internal sealed class HttpBenchTarget : IBenchTarget, IDisposable
         await Parallel.ForEachAsync(
             page.Keys.Select((key, i) => (key.Key, Client: i % _clients.Length)),
             new ParallelOptions { MaxDegreeOfParallelism = DeletesAtOnce, CancellationToken = cancellationToken },
-            async (item, token) =>
-            {
-                using var request = new HttpRequestMessage(HttpMethod.Delete, KeyValueCommands.PathOf(item.Key));
-                using var answer = await _clients[item.Client].SendAsync(request, token).ConfigureAwait(false);
-            }).ConfigureAwait(false);
+            async (item, token) => await _clients[item.Client]
+                .SendAsync(HttpMethod.Delete, KeyValueCommands.PathOf(item.Key), token).ConfigureAwait(false))
+            .ConfigureAwait(false);
         return page.Cursor is not null;
     }
 

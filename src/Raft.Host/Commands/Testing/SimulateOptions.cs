@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Raft.Actors.Configuration;
+using Raft.Host.Commands.Shared;
 using Raft.Simulation;
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Faults;
@@ -149,12 +150,8 @@ internal sealed class SimulateOptions
             $"'{name}' is not a workload. Use {string.Join(", ", all[..^1].Select(one => one.Name))} or {all[^1].Name}.");
     }
 
-    private static Option<string> Text(string name, string placeholder, string standard, string description) => new(name)
-    {
-        Description = description,
-        HelpName = placeholder,
-        DefaultValueFactory = _ => standard,
-    };
+    private static Option<string> Text(string name, string placeholder, string standard, string description) =>
+        TextOption.Create(name, description, placeholder, standard);
 
     private static SearchStrategy Search(string name) => name switch
     {
