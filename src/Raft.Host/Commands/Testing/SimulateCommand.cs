@@ -1,15 +1,25 @@
 using System.CommandLine;
+using Raft.Host.Client;
 using Raft.Host.Rendering;
 using Raft.Simulation;
+using Raft.Simulation.Traces;
 using Spectre.Console;
 
 namespace Raft.Host.Commands.Testing;
 
 /// <summary><c>raft simulate</c>: simulates clusters of the real actors in virtual time, one run per seed.</summary>
-internal static class SimulateCommand
+/// <param name="plan">What to simulate.</param>
+/// <param name="isJson">Whether <c>--json</c> is given.</param>
+/// <param name="stopsAtFirst">Whether to stop at the first failure.</param>
+/// <param name="streams">Standard output and standard error.</param>
+/// <param name="cancellation">Cancelled by Ctrl-C.</param>
+internal sealed class SimulateCommand(
+    SimulatePlan plan, bool isJson, bool stopsAtFirst, InvocationConfiguration streams, CancellationToken cancellation)
 {
-    private const int Violated = 1;
-    private const int BadUsage = 2;
+    /// <summary>Standard error if it is a terminal, otherwise null.</summary>
+    private IAnsiConsole? Console => field ??= !isJson && new AnsiConsoleOutput(streams.Error) is { IsTerminal: true } terminal
+        ? AnsiConsole.Create(new AnsiConsoleSettings { Out = terminal })
+        : null;
 
     /// <summary>Creates the command.</summary>
     public static Command Create() => Create(new SimulationOptions());
@@ -35,71 +45,89 @@ internal static class SimulateCommand
             catch (FormatException e)
             {
                 parsed.InvocationConfiguration.Error.WriteLine($"raft: {Terminal.Printable(e.Message)}");
-                return Task.FromResult(BadUsage);
+                return Task.FromResult(ExitCode.BadUsage);
             }
 
-            var settings = parsed.InvocationConfiguration;
-            var call = new SimulateCall(
+            var call = new SimulateCommand(
                 plan,
                 parsed.GetValue(options.Json),
                 parsed.GetValue(options.Stop),
-                settings.Output,
-                settings.Error,
+                parsed.InvocationConfiguration,
                 cancellationToken);
 
             // The runtime handles Ctrl-C only after this method has returned.
-            return Task.Run(() => Run(call), CancellationToken.None);
+            return Task.Run(call.Run, CancellationToken.None);
         });
         return command;
     }
 
-    private static int Run(SimulateCall call)
+    private int Run()
     {
-        var report = call.Console is { } console
-            ? console.Progress().Start(progress => Simulate(call, progress))
-            : Simulate(call, progress: null);
-        var failures = Failures(call, report);
-        if (call.IsJson) SimulateJson.Write(call.Out, report, failures);
-        else SimulateText.Write(call.Out, call.Plan, report, failures);
-        return failures.Count == 0 ? 0 : Violated;
+        var report = Console is { } console
+            ? console.Progress().Start(progress => Simulate(progress))
+            : Simulate(progress: null);
+        var failures = Failures(report);
+        if (isJson) SimulateJson.Write(streams.Output, report, failures);
+        else SimulateText.Write(streams.Output, plan, report, failures);
+        return failures.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private static SimulationReport Simulate(SimulateCall call, ProgressContext? progress)
+    private SimulationReport Simulate(ProgressContext? progress)
     {
-        var bar = progress?.AddTask("simulating", maxValue: call.Plan.Seeds.Count);
-        return call.Plan.Simulator.Run(
-            call.Plan.Seeds, call.Plan.Parallelism, call.StopsAtFirst, _ => bar?.Increment(1), call.Cancellation);
+        var bar = progress?.AddTask("simulating", maxValue: plan.Seeds.Count);
+        return plan.Simulator.Run(plan.Seeds, plan.Parallelism, stopsAtFirst, _ => bar?.Increment(1), cancellation);
     }
 
-    private static List<SimulateFailure> Failures(SimulateCall call, SimulationReport report)
+    private List<SimulateFailure> Failures(SimulationReport report)
     {
         var failures = new List<SimulateFailure>();
         foreach (var run in report.Failures)
         {
-            var isInvestigated = !call.StopsAtFirst && failures.Count < SimulatePlan.MaxInvestigations
-                && !call.Cancellation.IsCancellationRequested;
-            failures.Add(!isInvestigated ? new SimulateFailure(run, call.Plan.CommandFor(run.Seed))
-                : call.Console is { } console ? console.Status().Start(
-                    $"searching for the smallest failing run of seed {run.Seed}", _ => SimulateFailure.Investigate(call, run))
-                : SimulateFailure.Investigate(call, run));
+            var isInvestigated = !stopsAtFirst && failures.Count < SimulatePlan.MaxInvestigations
+                && !cancellation.IsCancellationRequested;
+            failures.Add(!isInvestigated ? new SimulateFailure(run, plan.CommandFor(run.Seed))
+                : Console is { } console ? console.Status().Start(
+                    $"searching for the smallest failing run of seed {run.Seed}", _ => Investigate(run))
+                : Investigate(run));
         }
 
         return failures;
     }
-}
 
-/// <summary>One invocation of the command.</summary>
-/// <param name="Plan">What to simulate.</param>
-/// <param name="IsJson">Whether <c>--json</c> is given.</param>
-/// <param name="StopsAtFirst">Whether to stop at the first failure.</param>
-/// <param name="Out">Standard output.</param>
-/// <param name="Error">Standard error.</param>
-/// <param name="Cancellation">Cancelled by Ctrl-C.</param>
-internal sealed record SimulateCall(
-    SimulatePlan Plan, bool IsJson, bool StopsAtFirst, TextWriter Out, TextWriter Error, CancellationToken Cancellation)
-{
-    /// <summary>Standard error if it is a terminal, otherwise null.</summary>
-    public IAnsiConsole? Console { get; } = !IsJson && new AnsiConsoleOutput(Error) is { IsTerminal: true } terminal
-        ? AnsiConsole.Create(new AnsiConsoleSettings { Out = terminal })
-        : null;
+    /// <summary>Searches for the smallest run that fails the same way and writes a page that shows it.</summary>
+    private SimulateFailure Investigate(RunResult run)
+    {
+        var command = plan.CommandFor(run.Seed);
+        try
+        {
+            var investigation = plan.Simulator.Investigate(run.Seed, command);
+            return new SimulateFailure(run, command, investigation, WritePage(run.Seed, investigation.Trace));
+        }
+        catch (ArgumentException)
+        {
+            streams.Error.WriteLine(
+                $"raft: seed {run.Seed} did not fail again when it was repeated. Some code is not deterministic.");
+            return new SimulateFailure(run, command);
+        }
+    }
+
+    /// <summary>
+    /// Writes the page. If the folder has become read-only since the start, the failure is reported all the same.
+    /// </summary>
+    private string? WritePage(long seed, Trace trace)
+    {
+        var page = Path.Combine(plan.Folder, $"seed-{seed}.html");
+        try
+        {
+            Directory.CreateDirectory(plan.Folder);
+            using var writer = new StreamWriter(page);
+            SpaceTimeDiagram.Write(trace, writer);
+            return page;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            streams.Error.WriteLine($"raft: {page} can't be written: {e.Message}");
+            return null;
+        }
+    }
 }
