@@ -33,8 +33,8 @@ internal sealed class DevCluster(
     /// <summary>The speed of the nodes, and their messages.</summary>
     public SlowMotion Motion => motion;
 
-    /// <summary>The cut links.</summary>
-    public IEnumerable<(NodeId From, NodeId To)> Cuts => links.Cuts;
+    /// <summary>The links between the nodes.</summary>
+    public DevLinks Links => links;
 
     /// <summary>Starts all nodes.</summary>
     /// <param name="nodes">The options of each node.</param>
@@ -60,7 +60,7 @@ internal sealed class DevCluster(
                 .ConfigureAwait(false);
             var directory = ClusterDirectory.Start(observer, local.Nodes.Select(n => n.Self));
             DevNode[] all =
-                [.. nodes.Select((node, i) => new DevNode(local.Nodes[i], node, processes[i], links, local.JoinAsync))];
+                [.. nodes.Select((node, i) => new DevNode(local.Nodes[i], node, processes[i], local.JoinAsync))];
             return new DevCluster(observer, new RaftGateway(observer, directory), links, motion, local, all);
         }
         catch
@@ -99,22 +99,6 @@ internal sealed class DevCluster(
         Cluster.Get(observer).Down(address);
     }
 
-    /// <summary>Cuts a link in both directions.</summary>
-    /// <exception cref="FaultRefusedException">Both ends are the same node.</exception>
-    public void Cut(DevNode a, DevNode b)
-    {
-        RequireLink(a, b);
-        links.Cut(a.Id, b.Id);
-    }
-
-    /// <summary>Heals a link.</summary>
-    /// <exception cref="FaultRefusedException">Both ends are the same node.</exception>
-    public void Heal(DevNode a, DevNode b)
-    {
-        RequireLink(a, b);
-        links.Heal(a.Id, b.Id);
-    }
-
     /// <summary>Ends all faults.</summary>
     /// <exception cref="StartupException">A node can't start again.</exception>
     public async Task HealAllAsync()
@@ -145,10 +129,5 @@ internal sealed class DevCluster(
         return nodes <= 3
             ? ""
             : $"akka.remote.dot-netty.tcp {{ connection-timeout = {seconds}s, tls.handshake-timeout = {seconds}s }}";
-    }
-
-    private static void RequireLink(DevNode a, DevNode b)
-    {
-        if (a == b) throw new FaultRefusedException($"{a.Id} has no link to itself. Choose two different nodes.");
     }
 }

@@ -12,7 +12,6 @@ namespace Raft.Host.Dev;
 /// <summary>A <c>raft dev</c> node across crashes and restarts. Callers serialize all calls.</summary>
 internal sealed class DevNode
 {
-    private readonly DevLinks _links;
     private readonly Func<NodeHost, Task> _join;
     private volatile NodeHost _host;
     private DevProcess _process;
@@ -20,17 +19,15 @@ internal sealed class DevNode
     /// <param name="host">The started node in <paramref name="process"/>.</param>
     /// <param name="options">Its options, without those of its process.</param>
     /// <param name="process">The process in which it runs.</param>
-    /// <param name="links">The links to other nodes.</param>
     /// <param name="join">Starts the restarted node and joins it to the others.</param>
-    public DevNode(NodeHost host, NodeOptions options, DevProcess process, DevLinks links, Func<NodeHost, Task> join)
+    public DevNode(NodeHost host, NodeOptions options, DevProcess process, Func<NodeHost, Task> join)
     {
         _host = host;
         _process = process;
-        _links = links;
         _join = join;
         Id = host.Self.Id;
         Options = options with { Remote = new OwnAddress(new HostPort(host.Self.Host, host.Self.Port)) };
-        links.Know(Id, host.Self.Port);
+        process.Links.Know(Id, host.Self.Port);
     }
 
     /// <summary>The id of the node.</summary>
@@ -97,7 +94,7 @@ internal sealed class DevNode
     public async Task RestartAsync()
     {
         if (State != DevNodeState.Crashed) throw new FaultRefusedException($"{Id} is {Name(State)}. Crash it first.");
-        var process = new DevProcess(Id, _links, _process.Motion);
+        var process = new DevProcess(Id, _process.Links, _process.Motion);
         try
         {
             var host = await Task.Run(() => NodeHost.Prepare(process.Inside(Options))).ConfigureAwait(false);

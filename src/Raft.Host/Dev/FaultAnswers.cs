@@ -9,7 +9,7 @@ internal sealed record FaultsAnswer(
 {
     public static FaultsAnswer Of(DevCluster cluster) => new(
         [.. cluster.Nodes.Select(n => new FaultyNodeAnswer(n.Id.Value, DevNode.Name(n.State)))],
-        [.. cluster.Cuts.Select(c => new CutAnswer(c.From.Value, c.To.Value))]);
+        [.. cluster.Links.Cuts.Select(c => new CutAnswer(c.From.Value, c.To.Value))]);
 }
 
 /// <summary>A node and its state.</summary>

@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Protocol;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Dev;
@@ -20,15 +21,21 @@ internal sealed class FaultRoutes(DevCluster cluster)
             routes.MapPost("/dev/nodes/{id}/restart", (string id) => DoAsync(() => Find(id).RestartAsync())),
             FaultDocument.Restart);
         Map(
-            routes.MapPut("/dev/links/{a}/{b}", (string a, string b) => DoAsync(a, node => cluster.Cut(node, Find(b)))),
+            routes.MapPut("/dev/links/{a}/{b}", (string a, string b) => DoAsync(a, b, cluster.Links.Cut)),
             FaultDocument.Cut);
         Map(
-            routes.MapDelete("/dev/links/{a}/{b}", (string a, string b) => DoAsync(a, node => cluster.Heal(node, Find(b)))),
+            routes.MapDelete("/dev/links/{a}/{b}", (string a, string b) => DoAsync(a, b, cluster.Links.Heal)),
             FaultDocument.Heal);
     }
 
     private static void Map(RouteHandlerBuilder route, RouteDocument document) =>
         route.Produces(StatusCodes.Status204NoContent).Documented(document);
+
+    private Task<IResult> DoAsync(string a, string b, Action<NodeId, NodeId> changeLink) => DoAsync(a, node =>
+    {
+        if (a == b) throw new FaultRefusedException($"{a} has no link to itself. Choose two different nodes.");
+        changeLink(node.Id, Find(b).Id);
+    });
 
     private Task<IResult> DoAsync(string node, Action<DevNode> fault) => DoAsync(() =>
     {
