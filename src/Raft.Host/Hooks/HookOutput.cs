@@ -17,7 +17,6 @@ internal sealed class HookOutput(Action<string> write)
 
     private readonly StringBuilder _line = new();
     private int _lines;
-    private bool _hasText;
 
     /// <summary>Appends text.</summary>
     public void Take(ReadOnlySpan<char> text)
@@ -25,20 +24,14 @@ internal sealed class HookOutput(Action<string> write)
         foreach (var c in text)
         {
             if (c == '\n') EndLine();
-            else Add(c);
+            else if (_line.Length < MaxLine) _line.Append(char.IsControl(c) ? ' ' : c);
         }
     }
 
     /// <summary>Writes the last line if it has no line break.</summary>
     public void End()
     {
-        if (_hasText) EndLine();
-    }
-
-    private void Add(char c)
-    {
-        _hasText = true;
-        if (_lines < MaxLines && _line.Length < MaxLine) _line.Append(char.IsControl(c) ? ' ' : c);
+        if (_line.Length > 0) EndLine();
     }
 
     private void EndLine()
@@ -47,6 +40,5 @@ internal sealed class HookOutput(Action<string> write)
         if (_lines == MaxLines) write($"(more than {MaxLines} lines; the rest is dropped)");
         _lines++;
         _line.Clear();
-        _hasText = false;
     }
 }
