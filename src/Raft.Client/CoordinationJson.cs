@@ -6,12 +6,13 @@ namespace Raft.Client;
 
 /// <summary>The responses about leases, transactions and locks. All fields are required, so other servers' JSON fails.</summary>
 [JsonSourceGenerationOptions(
-    JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true)]
+    JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true,
+    UseStringEnumConverter = true)]
 [JsonSerializable(typeof(GrantJson))]
 [JsonSerializable(typeof(RevokedJson))]
 [JsonSerializable(typeof(LeaseKeysJson))]
 [JsonSerializable(typeof(LeasePageJson))]
-[JsonSerializable(typeof(LockStateJson))]
+[JsonSerializable(typeof(LockState))]
 [JsonSerializable(typeof(LockChangeJson))]
 [JsonSerializable(typeof(LockPageJson))]
 [JsonSerializable(typeof(ContendersJson))]
@@ -30,14 +31,6 @@ internal sealed record LeaseJson(long Id, long TtlMs, long RemainingMs, int KeyC
 internal sealed record LeaseKeysJson(LeaseJson Lease, string[] Keys, string? Next);
 
 internal sealed record LeasePageJson(LeaseJson[] Leases, long? Next);
-
-internal sealed record LockStateJson(
-    [property: JsonConverter(typeof(JsonStringEnumConverter<LockStatus>))] LockStatus Status,
-    long FencingToken,
-    LockContender? Holder)
-{
-    public LockState ToState() => new(Status, FencingToken, Holder);
-}
 
 internal sealed record LockChangeJson(string Name, long Lease);
 

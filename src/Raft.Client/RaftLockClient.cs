@@ -22,8 +22,8 @@ public sealed class RaftLockClient
         string name, long lease, ReadOnlyMemory<byte> value = default, CancellationToken cancellationToken = default)
     {
         var call = new StoreCall(HttpMethod.Put, PathOf("locks", name, lease)) { Body = value, Negative = StoreCall.NoSuchLease };
-        var state = await _calls.SendAsync(call, CoordinationJson.Default.LockStateJson, cancellationToken).ConfigureAwait(false);
-        return state?.ToState() ?? new LockState(LockStatus.Absent, FencingToken: 0, Holder: null);
+        var state = await _calls.SendAsync(call, CoordinationJson.Default.LockState, cancellationToken).ConfigureAwait(false);
+        return state ?? new LockState(LockStatus.Absent, FencingToken: 0, Holder: null);
     }
 
     /// <inheritdoc cref="ICoordinationStore.WaitForLockAsync"/>
@@ -111,7 +111,7 @@ public sealed class RaftLockClient
         {
             Wait = wait == Timeout.InfiniteTimeSpan ? LongestWait : new(Math.Clamp(wait.Ticks, 0, LongestWait.Ticks)),
         };
-        return (await _calls.RequireAsync(call, CoordinationJson.Default.LockStateJson, cancellationToken).ConfigureAwait(false))
-            .Json.ToState();
+        return (await _calls.RequireAsync(call, CoordinationJson.Default.LockState, cancellationToken).ConfigureAwait(false))
+            .Json;
     }
 }
