@@ -60,9 +60,8 @@ internal static class OperatorToken
     private static void Create(string file)
     {
         var next = $"{file}.{Guid.NewGuid():N}";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using (var writer = new StreamWriter(next, options)) writer.WriteLine(RandomNumberGenerator.GetHexString(Digits, true));
+        using (var writer = new StreamWriter(PrivateFiles.Create(next)))
+            writer.WriteLine(RandomNumberGenerator.GetHexString(Digits, true));
         try
         {
             FileSync.File(next);
