@@ -12,13 +12,15 @@ internal sealed class HoconFields
     private readonly List<string> _paths = [];
     private readonly List<Substitution> _substitutions = [];
 
-    /// <summary>Begins a field inside the current one, or an element of an array if the key is null.</summary>
-    public void Begin(string? key, string path)
+    /// <summary>Adds a field inside the current one, or an element of an array if the key is null.</summary>
+    public void AddField(string? key, string path, Action addValue)
     {
         var field = new Field(key, path);
         _open.Peek().Parts.Add(field);
         _open.Push(field);
         _paths.Add(path);
+        addValue();
+        _open.Pop();
     }
 
     /// <summary>Adds text to the value of the current field.</summary>
@@ -29,8 +31,6 @@ internal sealed class HoconFields
         _substitutions.Add(new Substitution(name, isOptional, _open.Peek().Path, place));
         _open.Peek().Parts.Add(_substitutions[^1]);
     }
-
-    public void End() => _open.Pop();
 
     /// <summary>Returns HOCON whose only substitutions name its own keys.</summary>
     /// <exception cref="BadVariableException">A substitution has no value.</exception>

@@ -97,9 +97,7 @@ internal sealed class HoconFile
         if (file.Next != '{' && !file.Take('=') && !file.Take(':'))
             throw new BadVariableException($"{place}: '{key}' has no value. Write KEY = VALUE.");
         file.SkipLines();
-        _fields.Begin(key, path);
-        ReadValue(file, path);
-        _fields.End();
+        _fields.AddField(key, path, () => ReadValue(file, path));
     }
 
     private void ReadValue(HoconScanner file, string path)
@@ -124,12 +122,7 @@ internal sealed class HoconFile
     private void ReadArray(HoconScanner file, string path)
     {
         _fields.Add("[");
-        ReadItems(file, ']', () =>
-        {
-            _fields.Begin(key: null, path);
-            ReadValue(file, path);
-            _fields.End();
-        });
+        ReadItems(file, ']', () => _fields.AddField(key: null, path, () => ReadValue(file, path)));
         _fields.Add("]");
     }
 }
