@@ -37,7 +37,6 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
     private ulong[] _knownPlaced = [];
     private ulong[] _unknownPlaced = [];
     private int _unknownWords;
-    private ulong _knownHash;
     private int _depth;
 
     /// <summary>The number of explored configurations.</summary>
@@ -110,7 +109,6 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
         if (_frames.Length <= _history.Count) _frames = new Frame[(_history.Count * 2) + 1];
         Array.Clear(_knownPlaced);
         Array.Clear(_unknownPlaced);
-        _knownHash = 0;
         _depth = 0;
         Explored = 0;
         Tried = 0;
@@ -217,7 +215,6 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
             _known.Remove((2 * operation) + 1);
             _known.Remove((2 * operation) + 2);
             Flip(_knownPlaced, operation);
-            _knownHash ^= HashOf(operation);
             highest = Math.Max(highest, operation);
             while (IsSet(_knownPlaced, due)) due++;
         }
@@ -229,14 +226,13 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
 
         var first = due / 64;
         var words = highest < due ? 0 : (highest / 64) - first + 1;
-        return _seen.Add(due, _knownPlaced.AsSpan(first, words), _knownHash, _unknownPlaced.AsSpan(0, _unknownWords), next);
+        return _seen.Add(due, _knownPlaced.AsSpan(first, words), _unknownPlaced.AsSpan(0, _unknownWords), next);
     }
 
     private void TakeBack(int operation)
     {
         if (IsKnown(operation))
         {
-            _knownHash ^= HashOf(operation);
             Flip(_knownPlaced, operation);
             _known.Restore((2 * operation) + 2);
             _known.Restore((2 * operation) + 1);
@@ -265,15 +261,6 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
     private static void Flip(ulong[] bits, int bit) => bits[bit / 64] ^= 1UL << (bit % 64);
 
     private static bool AreEqual(TState a, TState b) => EqualityComparer<TState>.Default.Equals(a, b);
-
-    /// <summary>The finalizer of SplitMix64. The hash of a set is the exclusive or of the hashes of its operations.</summary>
-    private static ulong HashOf(int operation)
-    {
-        var x = (ulong)(operation + 1) * 0x9E3779B97F4A7C15;
-        x = (x ^ (x >> 30)) * 0xBF58476D1CE4E5B9;
-        x = (x ^ (x >> 27)) * 0x94D049BB133111EB;
-        return x ^ (x >> 31);
-    }
 
     /// <summary>The candidates of a configuration that are tried next.</summary>
     private enum Stage
