@@ -4,27 +4,25 @@ namespace Raft.Simulation.Histories;
 internal sealed class FurthestPoint<TState>
     where TState : notnull
 {
-    /// <summary>The maximum number of states that are kept.</summary>
+    /// <summary>The maximum number of states that are reported. One more is kept, to tell that there are more.</summary>
     public const int MaxStates = 4;
 
-    private readonly TState[] _states = new TState[MaxStates];
-    private int _count;
+    private readonly List<TState> _states = [];
 
     /// <summary>The number of the operation; -1 before the first.</summary>
     public int Due { get; private set; }
 
-    /// <summary>Whether there were more states than are kept.</summary>
-    public bool HasMoreStates { get; private set; }
+    /// <summary>Whether there were more states than are reported.</summary>
+    public bool HasMoreStates => _states.Count > MaxStates;
 
     /// <summary>The states, in the order in which they were found.</summary>
-    public IReadOnlyList<TState> States => _states[.._count];
+    public IEnumerable<TState> States => _states.Take(MaxStates);
 
     /// <summary>Resets the object.</summary>
     public void Reset()
     {
         Due = -1;
-        _count = 0;
-        HasMoreStates = false;
+        _states.Clear();
     }
 
     /// <summary>Records that the search visits this state, in which this response is due.</summary>
@@ -34,14 +32,9 @@ internal sealed class FurthestPoint<TState>
         if (due > Due)
         {
             Due = due;
-            _count = 0;
-            HasMoreStates = false;
+            _states.Clear();
         }
 
-        if (Array.IndexOf(_states, state, 0, _count) >= 0) return;
-        if (_count == MaxStates)
-            HasMoreStates = true;
-        else
-            _states[_count++] = state;
+        if (!HasMoreStates && !_states.Contains(state)) _states.Add(state);
     }
 }
