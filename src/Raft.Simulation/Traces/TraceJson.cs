@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Raft.Actors.Protocol;
@@ -11,71 +10,36 @@ namespace Raft.Simulation.Traces;
 /// </summary>
 /// <remarks>
 /// Everything except ASCII is escaped, and so are <c>&lt;</c>, <c>&gt;</c>, <c>&amp;</c> and quotes, so that no text can end
-/// the enclosing script element.
+/// the enclosing script element. The encoder replaces half surrogates, which a command may contain.
 /// </remarks>
 internal static class TraceJson
 {
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.Default, Indented = false };
+    private static readonly JsonSerializerOptions Options = new() { Encoder = JavaScriptEncoder.Default };
 
     /// <summary>Formats the trace as JSON in ASCII.</summary>
     public static string Serialize(Trace trace)
     {
-        using var buffer = new MemoryStream();
-        using (var json = new Utf8JsonWriter(buffer, Options))
-        {
-            json.WriteStartObject();
-            Property("title", trace.Title);
-            Property("command", trace.Command);
-            Property("nodes", trace.Nodes);
-            Property("clients", trace.Clients);
-            Property("events", trace.Events.Select(RowOf));
-            json.WriteEndObject();
-
-            void Property(string name, object value)
-            {
-                json.WritePropertyName(name);
-                Write(json, value);
-            }
-        }
-
-        return Encoding.ASCII.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
+        var events = trace.Events.Select(RowOf);
+        return JsonSerializer.Serialize(
+            new { title = trace.Title, command = trace.Command, nodes = trace.Nodes, clients = trace.Clients, events }, Options);
     }
 
     private static object?[] RowOf(TraceEvent traced) => traced switch
     {
-        MessageTraveled e => ["message", e.At, e.Machine, e.To, e.Kind, e.Detail, e.Arrival, Name(e.Fate)],
+        MessageTraveled e => ["message", e.At.Ticks, e.Machine, e.To, e.Kind, e.Detail, e.Arrival?.Ticks, Name(e.Fate)],
         NodeChanged e =>
         [
-            "node", e.At, e.Machine, e.Role.Name(), e.Term, e.VotedFor, e.Leader, e.CommitIndex, e.LastApplied, e.DurableIndex,
-            e.KeptUpTo, e.Appended.Select(entry => new object[] { entry.Index, entry.Term, entry.Text }),
+            "node", e.At.Ticks, e.Machine, e.Role.Name(), e.Term, e.VotedFor, e.Leader, e.CommitIndex, e.LastApplied,
+            e.DurableIndex, e.KeptUpTo, e.Appended.Select(entry => new object[] { entry.Index, entry.Term, entry.Text }),
         ],
-        MachineUpOrDown e => ["power", e.At, e.Machine, e.IsUp, e.Why],
-        FaultLasted e => ["fault", e.At, e.Machine, e.Kind, e.Text, e.Until, e.CutLinks.SelectMany(l => new[] { l.From, l.To })],
-        Noted e => ["note", e.At, e.Machine, e.Text],
-        OperationLasted e => ["operation", e.At, e.Machine, e.Call, e.Outcome, e.Until],
-        PropertyViolated e => ["violation", e.At, e.Machine, e.Check, e.Source, e.Fact, e.Contradiction],
+        MachineUpOrDown e => ["power", e.At.Ticks, e.Machine, e.IsUp, e.Why],
+        FaultLasted e =>
+            ["fault", e.At.Ticks, e.Machine, e.Kind, e.Text, e.Until.Ticks, e.CutLinks.SelectMany(l => new[] { l.From, l.To })],
+        Noted e => ["note", e.At.Ticks, e.Machine, e.Text],
+        OperationLasted e => ["operation", e.At.Ticks, e.Machine, e.Call, e.Outcome, e.Until?.Ticks],
+        PropertyViolated e => ["violation", e.At.Ticks, e.Machine, e.Check, e.Source, e.Fact, e.Contradiction],
         _ => throw new ArgumentException($"no way to draw a {traced.GetType().Name}", nameof(traced)),
     };
-
-    private static void Write(Utf8JsonWriter json, object? value)
-    {
-        switch (value)
-        {
-            case null: json.WriteNullValue(); break;
-            case string text: json.WriteStringValue(Text(text)); break;
-            case bool flag: json.WriteBooleanValue(flag); break;
-            case long number: json.WriteNumberValue(number); break;
-            case TimeSpan time: json.WriteNumberValue(time.Ticks); break;
-            default:
-                json.WriteStartArray();
-                foreach (var item in (IEnumerable<object?>)value) Write(json, item);
-                json.WriteEndArray();
-                break;
-        }
-    }
-
-    /// <summary>JSON can't represent half surrogates, which a command may contain.</summary>
-    private static string Text(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
     private static string Name(MessageFate fate) => fate switch
     {
