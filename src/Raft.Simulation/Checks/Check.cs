@@ -45,9 +45,6 @@ internal abstract class Check(string name, string source)
     /// <summary>A message was encoded in order to be sent, between any two machines.</summary>
     public virtual void OnEncoded(string sender, string receiver, object message, int bytes) { }
 
-    /// <summary>A message with a client's requests arrived at a node, which has not handled it yet.</summary>
-    public virtual void OnRequestsDelivered(ClusterView cluster, NodeView node, string client, IReadOnlyList<long> requestIds) { }
-
     /// <summary>Commands or requests to open a session arrived at a node, which has not handled them yet.</summary>
     public virtual void OnProposalsDelivered(
         ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)

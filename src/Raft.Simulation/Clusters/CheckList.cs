@@ -30,8 +30,6 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnRpcDelivered { get; } = Overriding(all, nameof(Check.OnRpcDelivered));
 
-    public Check[] OnRequestsDelivered { get; } = Overriding(all, nameof(Check.OnRequestsDelivered));
-
     public Check[] OnProposalsDelivered { get; } = Overriding(all, nameof(Check.OnProposalsDelivered));
 
     public Check[] OnQueriesDelivered { get; } = Overriding(all, nameof(Check.OnQueriesDelivered));

@@ -160,19 +160,15 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         {
             foreach (var check in _checks.OnSignalDelivered) check.OnSignalDelivered(node.View, signal.From);
         }
-        else if (RequestIds(message) is { } ids)
+        else if (message is ClientQuery query)
         {
-            var client = packet.From.Machine.Name;
-            foreach (var check in _checks.OnRequestsDelivered) check.OnRequestsDelivered(cluster, node.View, client, ids);
-            if (message is ClientQuery query)
-            {
-                foreach (var check in _checks.OnQueriesDelivered) check.OnQueriesDelivered(cluster, node.View, client, query);
-            }
-            else if (message is Propose propose)
-            {
-                foreach (var check in _checks.OnProposalsDelivered)
-                    check.OnProposalsDelivered(cluster, node.View, client, propose.Proposals);
-            }
+            foreach (var check in _checks.OnQueriesDelivered)
+                check.OnQueriesDelivered(cluster, node.View, packet.From.Machine.Name, query);
+        }
+        else if (message is Propose propose)
+        {
+            foreach (var check in _checks.OnProposalsDelivered)
+                check.OnProposalsDelivered(cluster, node.View, packet.From.Machine.Name, propose.Proposals);
         }
     }
 
@@ -390,11 +386,4 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             throw;
         }
     }
-
-    private static IReadOnlyList<long>? RequestIds(object message) => message switch
-    {
-        Propose propose => [.. propose.Proposals.Select(p => p.RequestId)],
-        ClientQuery query => [.. query.Queries.Select(q => q.RequestId)],
-        _ => null,
-    };
 }

@@ -11,15 +11,16 @@ internal sealed class RepliesMatchRequests() : Check("replies match requests", "
     private readonly Dictionary<Request, Count> _counts = [];
 
     /// <inheritdoc/>
-    public override void OnRequestsDelivered(
-        ClusterView cluster, NodeView node, string client, IReadOnlyList<long> requestIds)
+    public override void OnProposalsDelivered(
+        ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)
     {
-        for (var i = 0; i < requestIds.Count; i++)
-        {
-            var request = new Request(node.Id, client, requestIds[i]);
-            _counts.TryGetValue(request, out var count);
-            _counts[request] = count with { Delivered = count.Delivered + 1 };
-        }
+        foreach (var proposal in proposals) OnDelivered(new Request(node.Id, client, proposal.RequestId));
+    }
+
+    /// <inheritdoc/>
+    public override void OnQueriesDelivered(ClusterView cluster, NodeView node, string client, ClientQuery query)
+    {
+        foreach (var one in query.Queries) OnDelivered(new Request(node.Id, client, one.RequestId));
     }
 
     /// <inheritdoc/>
@@ -37,6 +38,12 @@ internal sealed class RepliesMatchRequests() : Check("replies match requests", "
                 + $"most recently with {count.Last}",
                 $"{node} answered it again, with {reply.GetType().Name}");
         _counts[request] = count with { Answered = count.Answered + 1, Last = reply.GetType().Name };
+    }
+
+    private void OnDelivered(Request request)
+    {
+        _counts.TryGetValue(request, out var count);
+        _counts[request] = count with { Delivered = count.Delivered + 1 };
     }
 
     private readonly record struct Request(NodeId Node, string Client, long Id);

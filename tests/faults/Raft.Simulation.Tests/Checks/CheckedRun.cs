@@ -192,7 +192,7 @@ internal sealed class CheckedRun
         _check.OnApplied(Cluster, this[node], new LogIndex(index), Bytes(command), Bytes(result));
 
     public void Request(int node, string client, params long[] ids) =>
-        _check.OnRequestsDelivered(Cluster, this[node], client, ids);
+        _check.OnProposalsDelivered(Cluster, this[node], client, [.. ids.Select(id => new Proposal(id, Bytes("x")))]);
 
     /// <summary>A command arrives at the node, possibly again.</summary>
     public void Propose(int node, string client, long id, CommandOrigin? origin) => _check.OnProposalsDelivered(
