@@ -6,7 +6,7 @@ namespace Raft.Simulation.Scenarios;
 internal sealed class ScenarioNetwork
 {
     private readonly SimulatedNetwork _network;
-    private readonly List<(MessageFilter Filter, Verdict Verdict)> _rules = [];
+    private readonly List<(Func<Packet, bool> Filter, Verdict Verdict)> _rules = [];
     private readonly List<Link> _cuts = [];
     private readonly List<Packet> _sent = [];
 
@@ -28,7 +28,7 @@ internal sealed class ScenarioNetwork
     }
 
     /// <summary>If several rules match a message, the latest one applies.</summary>
-    public void Add(MessageFilter filter, Verdict verdict) => _rules.Insert(0, (filter, verdict));
+    public void Add(Func<Packet, bool> filter, Verdict verdict) => _rules.Insert(0, (filter, verdict));
 
     public void Heal()
     {
@@ -39,9 +39,9 @@ internal sealed class ScenarioNetwork
 
     /// <summary>Delivers the held messages that match.</summary>
     /// <returns>The number of delivered messages.</returns>
-    public int Deliver(MessageFilter filter, int times, bool keep, bool reversed)
+    public int Deliver(Func<Packet, bool> filter, int times, bool keep, bool reversed)
     {
-        var packets = _network.Kept.Where(filter.Matches).ToArray();
+        var packets = _network.Kept.Where(filter).ToArray();
         if (!keep) _network.Kept.RemoveAll(packets.Contains);
         if (reversed) Array.Reverse(packets);
         foreach (var packet in packets)
@@ -52,7 +52,7 @@ internal sealed class ScenarioNetwork
         return packets.Length;
     }
 
-    public IReadOnlyList<T> Sent<T>(MessageFilter filter) => [.. _sent.Where(filter.Matches).Select(p => (T)p.Message)];
+    public IReadOnlyList<T> Sent<T>(Func<Packet, bool> filter) => [.. _sent.Where(filter).Select(p => (T)p.Message)];
 
     public void ForgetSent() => _sent.Clear();
 
@@ -61,24 +61,9 @@ internal sealed class ScenarioNetwork
         _sent.Add(packet);
         foreach (var (filter, verdict) in _rules)
         {
-            if (filter.Matches(packet)) return verdict;
+            if (filter(packet)) return verdict;
         }
 
         return Verdict.Pass;
     }
-}
-
-/// <summary>Selects messages.</summary>
-/// <param name="Kind">Their type; null for all.</param>
-/// <param name="From">Names of the senders; null for all.</param>
-/// <param name="To">Names of the receivers; null for all.</param>
-/// <param name="Where">A condition on the message; null for all.</param>
-internal sealed record MessageFilter(
-    Type? Kind, IReadOnlySet<string>? From, IReadOnlySet<string>? To, Predicate<object>? Where)
-{
-    public bool Matches(Packet packet) =>
-        Kind?.IsInstanceOfType(packet.Message) != false
-        && From?.Contains(packet.From.Machine.Name) != false
-        && To?.Contains(packet.To.Machine.Name) != false
-        && Where?.Invoke(packet.Message) != false;
 }

@@ -94,7 +94,7 @@ public sealed partial class SimulatedCluster
     /// <param name="from">The senders; null for all.</param>
     /// <param name="to">The receivers; null for all.</param>
     public IReadOnlyList<T> Held<T>(string? from = null, string? to = null) =>
-        [.. _network.Held.Where(Filter<T>(from, to, where: null).Matches).Select(p => (T)p.Message)];
+        [.. _network.Held.Where(Filter<T>(from, to, where: null)).Select(p => (T)p.Message)];
 
     /// <summary>Returns the messages sent since the start, or since <see cref="ForgetSent"/>, delivered or not.</summary>
     /// <typeparam name="T">The type of the messages; <c>object</c> for all.</typeparam>
@@ -106,11 +106,14 @@ public sealed partial class SimulatedCluster
     /// <summary>Forgets the messages that <see cref="Sent"/> returns.</summary>
     public void ForgetSent() => _network.ForgetSent();
 
-    private MessageFilter Filter<T>(string? from, string? to, Predicate<T>? where) => new(
-        typeof(T) == typeof(object) ? null : typeof(T),
-        NamesOf(from),
-        NamesOf(to),
-        where is null ? null : message => where((T)message));
+    private Func<Packet, bool> Filter<T>(string? from, string? to, Predicate<T>? where)
+    {
+        var (senders, receivers) = (NamesOf(from), NamesOf(to));
+        return packet => packet.Message is T message
+            && senders?.Contains(packet.From.Machine.Name) != false
+            && receivers?.Contains(packet.To.Machine.Name) != false
+            && where?.Invoke(message) != false;
+    }
 
     private HashSet<string>? NamesOf(string? machines) => machines is null ? null : [.. Machines(machines).Select(m => m.Name)];
 }
