@@ -25,7 +25,7 @@ internal sealed class SimulatedClient(SimulatedGroup group, int client, int numb
         _request = new ClientRequest(
             request.Kind == RequestType.Command ? RequestKind.Command : RequestKind.Query, request.Payload)
         {
-            Consistency = ConsistencyOf(request.Kind),
+            Consistency = ConsistencyOf(request.Kind, Group.Settings.AreLeaseReadsOn),
             Key = request.Key,
         };
         _operation = Group.Observer.OnInvoked(this, request);
@@ -34,11 +34,11 @@ internal sealed class SimulatedClient(SimulatedGroup group, int client, int numb
     }
 
     /// <summary>Without leases, a lease query is sent as a linearizable query.</summary>
-    private ReadConsistency ConsistencyOf(RequestType type) => type switch
+    public static ReadConsistency ConsistencyOf(RequestType type, bool hasLeases) => type switch
     {
         RequestType.StaleQuery => ReadConsistency.Stale,
         RequestType.FollowerQuery => ReadConsistency.Follower,
-        RequestType.LeaseQuery when Group.Settings.AreLeaseReadsOn => ReadConsistency.Lease,
+        RequestType.LeaseQuery when hasLeases => ReadConsistency.Lease,
         _ => ReadConsistency.Linearizable,
     };
 

@@ -95,15 +95,7 @@ public sealed partial class SimulatedCluster
     private static object MessageOf(Request request, long id) => request.Kind switch
     {
         RequestType.Command => new Propose([new Proposal(id, request.Payload)]),
-        _ => new ClientQuery([new Query(id, request.Payload)], ConsistencyOf(request.Kind)),
-    };
-
-    private static ReadConsistency ConsistencyOf(RequestType type) => type switch
-    {
-        RequestType.Query => ReadConsistency.Linearizable,
-        RequestType.LeaseQuery => ReadConsistency.Lease,
-        RequestType.FollowerQuery => ReadConsistency.Follower,
-        _ => ReadConsistency.Stale,
+        _ => new ClientQuery([new Query(id, request.Payload)], SimulatedClient.ConsistencyOf(request.Kind, hasLeases: true)),
     };
 
     private static ReadOnlyMemory<byte> Bytes(string text) => Encoding.UTF8.GetBytes(text);
