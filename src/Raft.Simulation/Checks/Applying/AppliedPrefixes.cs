@@ -11,16 +11,16 @@ namespace Raft.Simulation.Checks.Applying;
 internal sealed class AppliedPrefixes() : Check("applied prefixes", "Raft §2, §5.3")
 {
     private readonly List<Step> _steps = [];
-    private readonly PerNode<Way> _ways = new();
+    private readonly PerNode<(int Incarnation, int Steps, LogIndex LastIndex)> _ways = new();
 
     /// <inheritdoc/>
     public override void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
         Examine();
-        var way = _ways[node];
+        ref var way = ref _ways[node];
         if (way.Incarnation != node.State.Incarnation)
-            (way.Incarnation, way.Steps, way.LastIndex) = (node.State.Incarnation, 0, LogIndex.Zero);
+            way = (node.State.Incarnation, 0, LogIndex.Zero);
         if (index <= way.LastIndex)
             throw Violated($"{node} applied index {way.LastIndex}", $"it applied index {index} after it");
         way.LastIndex = index;
@@ -36,13 +36,12 @@ internal sealed class AppliedPrefixes() : Check("applied prefixes", "Raft §2, �
     public override void OnRestored(ClusterView cluster, NodeView node, LogIndex lastCommand)
     {
         Examine();
-        var way = _ways[node];
         var steps = _steps.FindLastIndex(step => step.Index <= lastCommand) + 1;
         if (lastCommand > LogIndex.Zero && (steps == 0 || _steps[steps - 1].Index != lastCommand))
             throw Violated(
                 $"no node has applied a command at index {lastCommand}",
                 $"the state of {node} came from a snapshot whose last command was there");
-        (way.Incarnation, way.Steps, way.LastIndex) = (node.State.Incarnation, steps, lastCommand);
+        _ways[node] = (node.State.Incarnation, steps, lastCommand);
     }
 
     private void Compare(Step first, Step now, int number)
@@ -62,13 +61,4 @@ internal sealed class AppliedPrefixes() : Check("applied prefixes", "Raft §2, �
     }
 
     private readonly record struct Step(NodeId Node, LogIndex Index, ulong Command, ulong Result);
-
-    private sealed class Way
-    {
-        public int Incarnation { get; set; }
-
-        public int Steps { get; set; }
-
-        public LogIndex LastIndex { get; set; }
-    }
 }

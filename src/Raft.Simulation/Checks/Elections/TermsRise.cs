@@ -9,13 +9,13 @@ namespace Raft.Simulation.Checks.Elections;
 /// </summary>
 internal sealed class TermsRise() : Check("terms rise", "Raft §5.1, Figure 2")
 {
-    private readonly PerNode<Memory> _memories = new();
+    private readonly PerNode<(Term OnDisk, Term Promised)> _memories = new();
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         var (before, after) = (change.Before, change.After);
-        var memory = _memories[change.Node];
+        ref var memory = ref _memories[change.Node];
         if (!after.IsRunning)
         {
             if (before.IsRunning) memory.OnDisk = change.Node.Disk.Term;
@@ -42,14 +42,7 @@ internal sealed class TermsRise() : Check("terms rise", "Raft §5.1, Figure 2")
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
         if (rpc is AppendOutdated or RpcRefused) return;
-        var memory = _memories[sender];
+        ref var memory = ref _memories[sender];
         if (rpc.Term > memory.Promised) memory.Promised = rpc.Term;
-    }
-
-    private sealed class Memory
-    {
-        public Term OnDisk { get; set; }
-
-        public Term Promised { get; set; }
     }
 }

@@ -11,12 +11,12 @@ internal sealed class LeaderWorkResumes() : Check("leader work resumes", "docs/d
     /// <summary>Work asks so often within several of the longest election timeouts.</summary>
     private const int MaxRefusals = 40;
 
-    private readonly PerNode<Transfer> _transfers = new();
+    private readonly PerNode<(Term Term, int Refusals)> _transfers = new();
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
-        if (rpc is TimeoutNow) (_transfers[sender].Term, _transfers[sender].Refusals) = (rpc.Term, 0);
+        if (rpc is TimeoutNow) _transfers[sender] = (rpc.Term, 0);
     }
 
     /// <inheritdoc/>
@@ -24,18 +24,11 @@ internal sealed class LeaderWorkResumes() : Check("leader work resumes", "docs/d
     {
         if (node.State is not { IsRunning: true, Role: RaftRole.Leader } state) return;
         Examine();
-        var transfer = _transfers[node];
+        ref var transfer = ref _transfers[node];
         if (state.Term != transfer.Term || state.IsTransferring || !cluster.MembersOf(node).IsVoter(node.Id)) return;
         if (++transfer.Refusals > MaxRefusals)
             throw Violated(
                 $"{node} failed to transfer its leadership of term {state.Term}",
                 $"it still leads that term, and has refused work the leadership {transfer.Refusals} times");
-    }
-
-    private sealed class Transfer
-    {
-        public Term Term { get; set; }
-
-        public int Refusals { get; set; }
     }
 }
