@@ -34,9 +34,8 @@ internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.
         if (change.IsSameIncarnation || !change.After.IsRunning) return;
         Examine();
         var journal = _journals[change.Node];
-        var disk = change.Node.Disk;
         if (!journal.HasRpcWaiting) CompareVolatile(change.Node);
-        var difference = Difference(change.Node, disk.Term, disk.VotedFor, disk.Log, journal.HasRpcWaiting);
+        var difference = Difference(change.Node, change.Node.Disk, journal.HasRpcWaiting);
         if (difference is (var fact, var contradiction) && !WasReadEarlier(change.Node, journal))
             throw Violated(fact, contradiction);
         journal.CountsWhileDown.Clear();
@@ -58,14 +57,12 @@ internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.
     }
 
     /// <param name="node">The node that started.</param>
-    /// <param name="term">The term on disk.</param>
-    /// <param name="vote">The vote on disk.</param>
-    /// <param name="log">The log on disk.</param>
+    /// <param name="disk">The contents of its disk.</param>
     /// <param name="hasHandledRpc">Whether the node may have handled an RPC since.</param>
-    private static (string Fact, string Contradiction)? Difference(
-        NodeView node, Term term, NodeId? vote, RaftLog log, bool hasHandledRpc)
+    private static (string Fact, string Contradiction)? Difference(NodeView node, DiskView disk, bool hasHandledRpc)
     {
         var state = node.State;
+        var (term, vote, log) = (disk.Term, disk.VotedFor, disk.Log);
         var isKept = hasHandledRpc
             ? state.Term > term || (state.Term == term && (vote is null || state.VotedFor == vote))
             : state.Term == term && state.VotedFor == vote;
@@ -94,7 +91,7 @@ internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.
         {
             var disk = new DiskView();
             foreach (var e in journal.Events.Take(count)) disk.Replay(e, Restart);
-            if (Difference(node, disk.Term, disk.VotedFor, disk.Log, journal.HasRpcWaiting) is null) return true;
+            if (Difference(node, disk, journal.HasRpcWaiting) is null) return true;
         }
 
         return false;
