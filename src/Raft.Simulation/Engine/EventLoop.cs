@@ -30,8 +30,7 @@ internal sealed class EventLoop
     /// <summary>The mailboxes whose actors take a while for a message.</summary>
     private readonly List<Ready> _slow = [];
     private readonly PriorityQueue<TimedEvent, Moment> _timed = new();
-    private readonly Dictionary<string, SimulatedProcess> _processes = new(StringComparer.Ordinal);
-    private readonly List<SimulatedProcess> _allProcesses = [];
+    private readonly OrderedDictionary<string, SimulatedProcess> _processes = new(StringComparer.Ordinal);
     private bool _isCleaning;
     private Random _random = new SeededRandom(0, "start");
     private readonly int _thread = Environment.CurrentManagedThreadId;
@@ -98,9 +97,9 @@ internal sealed class EventLoop
     /// </summary>
     public void End()
     {
-        foreach (var process in _allProcesses) process.Kill();
+        foreach (var process in _processes.Values) process.Kill();
         _isCleaning = true;
-        foreach (var process in _allProcesses)
+        foreach (var process in _processes.Values)
         {
             ((IInternalActorRef)process.Root).Stop();
             foreach (var companion in process.Companions) ((IInternalActorRef)companion).Stop();
@@ -112,7 +111,6 @@ internal sealed class EventLoop
         _slow.Clear();
         while (_ready.Count > 0) Step();
         _isCleaning = false;
-        _allProcesses.Clear();
         _processes.Clear();
         _timed.Clear();
     }
@@ -120,11 +118,7 @@ internal sealed class EventLoop
     /// <summary>Returns a number that no process in this ActorSystem has had.</summary>
     public long NextProcess() => ++_processesSoFar;
 
-    public void Add(SimulatedProcess process)
-    {
-        _processes.Add(process.Name, process);
-        _allProcesses.Add(process);
-    }
+    public void Add(SimulatedProcess process) => _processes.Add(process.Name, process);
 
     /// <summary>Finds dead processes, too: Akka may start an actor only after the crash of the process that created it.</summary>
     public SimulatedProcess? ProcessOf(string topLevelActor) =>
