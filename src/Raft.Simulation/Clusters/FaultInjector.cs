@@ -93,8 +93,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
     private Action Pause(SimulatedNode node)
     {
         if (node.Process is not { IsPaused: false } process) return () => { };
-        process.Pause(world.Loop);
-        return () => process.Resume(world.Loop);
+        world.Loop.Pause(process);
+        return () => world.Loop.Resume(process);
     }
 
     private static Action Slow(SimulatedNode node, TimeSpan slowness)

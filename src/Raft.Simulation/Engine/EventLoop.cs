@@ -103,8 +103,7 @@ internal sealed class EventLoop
         {
             ((IInternalActorRef)process.Root).Stop();
             foreach (var companion in process.Companions) ((IInternalActorRef)companion).Stop();
-            _ready.AddRange(process.Held);
-            process.Held.Clear();
+            Resume(process);
         }
 
         _ready.AddRange(_slow);
@@ -163,12 +162,14 @@ internal sealed class EventLoop
 
     public void Resume(SimulatedProcess process)
     {
+        process.IsPaused = false;
         _ready.AddRange(process.Held);
         process.Held.Clear();
     }
 
     public void Pause(SimulatedProcess process)
     {
+        process.IsPaused = true;
         process.Held.AddRange(_ready.Where(r => r.Process == process));
         _ready.RemoveAll(r => r.Process == process);
     }

@@ -29,7 +29,8 @@ internal class SimulatedProcess(string name, int number)
 
     public bool IsDead { get; private set; }
 
-    public bool IsPaused { get; private set; }
+    /// <summary>Set by the event loop, which holds its mailboxes meanwhile.</summary>
+    public bool IsPaused { get; set; }
 
     /// <summary>The clock's rate: local seconds per second of true time.</summary>
     public double ClockRate { get; private set; } = 1;
@@ -68,16 +69,4 @@ internal class SimulatedProcess(string name, int number)
     }
 
     public void Kill() => IsDead = true;
-
-    public void Pause(EventLoop loop)
-    {
-        IsPaused = true;
-        loop.Pause(this);
-    }
-
-    public void Resume(EventLoop loop)
-    {
-        IsPaused = false;
-        loop.Resume(this);
-    }
 }

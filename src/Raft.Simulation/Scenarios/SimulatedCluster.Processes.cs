@@ -64,7 +64,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Pause(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Pause(Group.Loop);
+        foreach (var node in Nodes(nodes).Where(n => n.Process is not null)) Group.Loop.Pause(node.Process!);
         Settle();
     }
 
@@ -72,7 +72,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Resume(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Resume(Group.Loop);
+        foreach (var node in Nodes(nodes).Where(n => n.Process is not null)) Group.Loop.Resume(node.Process!);
         Settle();
     }
 
