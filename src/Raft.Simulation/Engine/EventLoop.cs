@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
@@ -37,7 +38,6 @@ internal sealed class EventLoop
     private long _timedEvents;
     private long _stepsAtThisMoment;
     private long _processesSoFar;
-    private TraceHash _hash;
 
     public EventLoop()
     {
@@ -59,7 +59,8 @@ internal sealed class EventLoop
     /// </summary>
     public long StepsOfAllRuns { get; private set; }
 
-    public ulong Hash => _hash.Value;
+    /// <summary>A running hash of all events: two runs with the same value did the same.</summary>
+    public ulong Hash { get; private set; }
 
     /// <summary>The process whose actor is running; null between steps and for actors that belong to no process.</summary>
     public SimulatedProcess? Current { get; private set; }
@@ -88,7 +89,7 @@ internal sealed class EventLoop
     public void Begin(Random random, Action<SimulatedProcess> stepped)
     {
         (_random, Stepped) = (random, stepped);
-        (Now, Steps, _timedEvents, _hash) = (TimeSpan.Zero, 0, 0, default);
+        (Now, Steps, _timedEvents, Hash) = (TimeSpan.Zero, 0, 0, 0UL);
     }
 
     /// <summary>
@@ -124,9 +125,9 @@ internal sealed class EventLoop
         _processes.GetValueOrDefault(topLevelActor.Split(Separator)[0]);
 
     /// <summary>Adds something that happened to the run's hash.</summary>
-    public void Record(long item) => _hash.Add(item);
+    public void Record(long item) => Hash = (ulong.RotateLeft(Hash, 5) ^ (ulong)item) * 0x517cc1b727220a95;
 
-    public void Record(ReadOnlySpan<byte> bytes) => _hash.Add(bytes);
+    public void Record(ReadOnlySpan<byte> bytes) => Record((long)XxHash3.HashToUInt64(bytes));
 
     public void Execute(IRunnable runnable)
     {
@@ -203,7 +204,7 @@ internal sealed class EventLoop
         runnable.Run();
         Current = null;
         if (process is null || _isCleaning) return true;
-        _hash.Add(process.Number);
+        Record(process.Number);
         Stepped(process);
         process.OnStepped();
         return true;
@@ -228,7 +229,7 @@ internal sealed class EventLoop
         if (priority.At > Now.Ticks) (Now, _stepsAtThisMoment) = (new TimeSpan(priority.At), 0);
         if (!next.IsDue) return true;
         Steps++;
-        _hash.Add(priority.At);
+        Record(priority.At);
         next.Fire();
         return true;
     }
