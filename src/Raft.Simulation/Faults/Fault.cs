@@ -1,4 +1,4 @@
-using System.Globalization;
+using static System.FormattableString;
 
 namespace Raft.Simulation.Faults;
 
@@ -52,16 +52,14 @@ internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Duration, IRe
     {
         FaultKind.Loss or FaultKind.Duplication or FaultKind.Delay or FaultKind.Reordering
             or FaultKind.FailingWrites or FaultKind.RejectedWrites or FaultKind.FalseFailures
-            => Text($", {100 * Strength:0} %"),
+            => Invariant($", {100 * Strength:0} %"),
         FaultKind.SlowLink or FaultKind.SlowDisk or FaultKind.SlowStateMachine or FaultKind.Flapping
-            => Text($", {Strength:0} ms"),
-        FaultKind.Crash => Text($", after {Strength:0} steps"),
-        FaultKind.ClockDrift => Text($", at {Strength:0.000} times true time"),
-        FaultKind.ClockJump => Text($", by {Strength / 3_600_000:0.0} h"),
+            => Invariant($", {Strength:0} ms"),
+        FaultKind.Crash => Invariant($", after {Strength:0} steps"),
+        FaultKind.ClockDrift => Invariant($", at {Strength:0.000} times true time"),
+        FaultKind.ClockJump => Invariant($", by {Strength / 3_600_000:0.0} h"),
         _ => "",
     };
 
-    private static string Seconds(TimeSpan time) => Text($"{time.TotalSeconds:0.000} s");
-
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+    private static string Seconds(TimeSpan time) => Invariant($"{time.TotalSeconds:0.000} s");
 }

@@ -1,5 +1,5 @@
-using System.Globalization;
 using Raft.Actors.StateMachines.KeyValue;
+using static System.FormattableString;
 
 namespace Raft.Simulation.Histories;
 
@@ -75,7 +75,7 @@ internal sealed class KeyValueModel : SequentialModel<KeyValueState, KeyValueInp
     /// <inheritdoc/>
     public override string Describe(KeyValueInput input, KeyValueOutput output) =>
         output is GetOutput get
-            ? $"read {input.Key}: {(get.Value is null ? "absent" : Text($"{get.Value} at revision {get.Revision}"))}"
+            ? $"read {input.Key}: {(get.Value is null ? "absent" : Invariant($"{get.Value} at revision {get.Revision}"))}"
             : $"{DescribeWrite(input)}: {DescribeOutcome((WriteOutput)output)}";
 
     /// <inheritdoc/>
@@ -83,10 +83,10 @@ internal sealed class KeyValueModel : SequentialModel<KeyValueState, KeyValueInp
         state switch
         {
             { Value: null, LastRevision: 0 } => "absent",
-            { Value: null } => Text($"absent after revision {state.LastRevision}"),
+            { Value: null } => Invariant($"absent after revision {state.LastRevision}"),
             { IsRevisionOpen: true, LastRevision: 0 } => $"{state.Value} at an unknown revision",
-            { IsRevisionOpen: true } => Text($"{state.Value} at an unknown revision above {state.LastRevision}"),
-            _ => Text($"{state.Value} at revision {state.LastRevision}"),
+            { IsRevisionOpen: true } => Invariant($"{state.Value} at an unknown revision above {state.LastRevision}"),
+            _ => Invariant($"{state.Value} at revision {state.LastRevision}"),
         };
 
     private static bool Allows(KeyValueState state, WriteCondition condition) =>
@@ -107,18 +107,16 @@ internal sealed class KeyValueModel : SequentialModel<KeyValueState, KeyValueInp
         {
             null => verb,
             0 => $"{verb} if absent",
-            var revision => Text($"{verb} if at revision {revision}"),
+            var revision => Invariant($"{verb} if at revision {revision}"),
         };
     }
 
     private static string DescribeOutcome(WriteOutput output) =>
         output.Outcome switch
         {
-            WriteOutcome.Done => Text($"done, revision {output.Revision}"),
-            WriteOutcome.ConditionFailed => Text($"condition failed, revision {output.Revision}"),
+            WriteOutcome.Done => Invariant($"done, revision {output.Revision}"),
+            WriteOutcome.ConditionFailed => Invariant($"condition failed, revision {output.Revision}"),
             WriteOutcome.NotFound => "not found",
             _ => "invalid",
         };
-
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }
