@@ -58,13 +58,8 @@ internal static class ActorsText
     private static bool HasLaterBrother(IReadOnlyList<ActorAnswer> actors, int i, string path)
     {
         var parent = ParentOf(path);
-        for (var later = i + 1; later < actors.Count; later++)
-        {
-            if (ParentOf(actors[later].Path) == parent) return true;
-            if (!actors[later].Path.StartsWith(parent, StringComparison.Ordinal)) return false;
-        }
-
-        return false;
+        var later = actors.Skip(i + 1).TakeWhile(actor => actor.Path.StartsWith(parent, StringComparison.Ordinal));
+        return later.Any(actor => ParentOf(actor.Path) == parent);
     }
 
     private static string ParentOf(string path) => path.LastIndexOf('/') is > 0 and var end ? path[..end] : "/";

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Formatting;
 
@@ -9,7 +10,6 @@ internal static class KeyValueText
 {
     private const int MaxShownBytes = 1024;
 
-    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
     private static readonly string[] Headings = ["KEY", "#REVISION", "#BYTES"];
 
     /// <summary>Writes a page of keys.</summary>
@@ -66,17 +66,7 @@ internal static class KeyValueText
     }
 
     /// <summary>Returns a value that is a short text, or else its size.</summary>
-    public static string Text(ReadOnlyMemory<byte> value)
-    {
-        try
-        {
-            if (value.Length <= MaxShownBytes) return StrictUtf8.GetString(value.Span);
-        }
-        catch (DecoderFallbackException)
-        {
-            // The value is no text.
-        }
-
-        return $"({Readable.Bytes(value.Length)})";
-    }
+    public static string Text(ReadOnlyMemory<byte> value) => value.Length <= MaxShownBytes && Utf8.IsValid(value.Span)
+        ? Encoding.UTF8.GetString(value.Span)
+        : $"({Readable.Bytes(value.Length)})";
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Watch;
@@ -27,18 +26,7 @@ internal sealed class WatchScreen : IDisposable
     }
 
     /// <summary>Draws a frame over the previous one.</summary>
-    public void Draw(IReadOnlyList<WatchLine> lines)
-    {
-        var frame = new StringBuilder(BeginFrame);
-        for (var i = 0; i < lines.Count; i++)
-        {
-            if (_hasColours) frame.Append(Escape).Append(ColourOf(lines[i].Tone)).Append('m');
-            frame.Append(lines[i].Text).Append(EndOfLine);
-            if (i + 1 < lines.Count) frame.Append("\r\n");
-        }
-
-        Write(frame.Append(EndFrame).ToString());
-    }
+    public void Draw(IReadOnlyList<WatchLine> lines) => Write(BeginFrame + string.Join("\r\n", lines.Select(TextOf)) + EndFrame);
 
     /// <summary>Restores the normal screen.</summary>
     public void Dispose() => Write(UsualScreen);
@@ -51,6 +39,8 @@ internal sealed class WatchScreen : IDisposable
         Tone.Faint => "90",
         _ => "0",
     };
+
+    private string TextOf(WatchLine line) => (_hasColours ? $"{Escape}{ColourOf(line.Tone)}m" : "") + line.Text + EndOfLine;
 
     private void Write(string text)
     {
