@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 
@@ -12,21 +11,7 @@ namespace Raft.Actors.AspNetCore.Health;
 internal static class GroupHealthCheck
 {
     /// <summary>Registers both checks.</summary>
-    public static IHealthChecksBuilder AddRaft(this IHealthChecksBuilder checks) => checks
-        .Add(Of("raft.live", RaftHealth.LiveAsync, HealthRoutes.LiveTag))
-        .Add(Of("raft.ready", RaftHealth.ReadyAsync, HealthRoutes.ReadyTag));
-
-    private static HealthCheckRegistration Of(
-        string name, Func<IRaftGroup, CancellationToken, Task<HealthCheckResult>> check, string tag) => new(
-        name,
-        services => new Check(services.GetRequiredService<IRaftGroup>(), check),
-        HealthStatus.Unhealthy,
-        [tag]);
-
-    private sealed class Check(
-        IRaftGroup group, Func<IRaftGroup, CancellationToken, Task<HealthCheckResult>> check) : IHealthCheck
-    {
-        public Task<HealthCheckResult> CheckHealthAsync(
-            HealthCheckContext context, CancellationToken cancellationToken = default) => check(group, cancellationToken);
-    }
+    public static IHealthChecksBuilder AddRaft(this IHealthChecksBuilder checks, IRaftGroup group) => checks
+        .AddAsyncCheck("raft.live", token => RaftHealth.LiveAsync(group, token), [HealthRoutes.LiveTag])
+        .AddAsyncCheck("raft.ready", token => RaftHealth.ReadyAsync(group, token), [HealthRoutes.ReadyTag]);
 }

@@ -49,7 +49,7 @@ internal static class RaftApi
         builder.Services.AddRouting();
         NodeMetrics.Add(builder.Services, group);
         builder.Services.AddSingleton(group).AddSingleton<StatusViewRoutes>();
-        builder.Services.AddHealthChecks().AddRaft();
+        builder.Services.AddHealthChecks().AddRaft(group);
         builder.Services.AddOpenApi(document => ServedDocument.Configure(document, options));
         builder.Services.ConfigureHttpJsonOptions(json => RaftJson.Configure(json.SerializerOptions));
 
