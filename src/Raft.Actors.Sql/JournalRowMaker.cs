@@ -3,8 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using Akka.Serialization;
-using Akka.Util;
 
 namespace Raft.Actors.Sql;
 
@@ -36,19 +34,12 @@ internal sealed class JournalRowMaker(ExtendedActorSystem system, Config journal
             e.Timestamp == 0 ? now : e.Timestamp,
             serializer.ToBinary(payload),
             tags,
-            Manifest(serializer, payload),
+            Akka.Serialization.Serialization.ManifestFor(serializer, payload) ?? "",
             serializer.Identifier)
         {
             TagSet = e.Payload is Tagged { Tags: var set } ? set : null,
         };
     }
-
-    private static string Manifest(Serializer serializer, object payload) => serializer switch
-    {
-        SerializerWithStringManifest named => named.Manifest(payload) ?? "",
-        { IncludeManifest: true } => payload.GetType().TypeQualifiedName(),
-        _ => "",
-    };
 
     private string Join(IImmutableSet<string> tags) =>
         tags.Count == 0 ? "" : $"{_separator}{string.Join(_separator, tags)}{_separator}";
