@@ -34,16 +34,8 @@ internal sealed class DiskReserve(string folder, long bytes)
         try
         {
             // .NET allocates the blocks; the length alone would make a file with a hole.
-            using (var file = new FileStream(_file, new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                PreallocationSize = bytes,
-            }))
-            {
-                file.SetLength(bytes);
-            }
-
+            using var file = File.OpenHandle(_file, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
+            RandomAccess.SetLength(file, bytes);
             IsHeld = true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
