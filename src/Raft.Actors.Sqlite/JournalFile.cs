@@ -44,34 +44,31 @@ internal sealed class JournalFile(string path)
           UNIQUE (persistence_id, sequence_number))
         """;
 
-    private readonly FileInfo _database = new(path);
-    private readonly FileInfo _log = new(path + "-wal");
-
     /// <summary>The path of the database file.</summary>
     public string Path => path;
 
     /// <summary>The folder of the database file.</summary>
-    public string Folder => _database.DirectoryName!;
+    public string Folder => System.IO.Path.GetDirectoryName(LogPath)!;
 
     /// <summary>
     /// The path of the write-ahead log, which SQLite creates beside the database and deletes with the last connection.
     /// </summary>
-    public string LogPath => _log.FullName;
+    public string LogPath { get; } = System.IO.Path.GetFullPath(path + "-wal");
 
     /// <summary>The connection string for Akka.Persistence.Sql.</summary>
     public string ConnectionString => new SqliteConnectionStringBuilder { DataSource = path, Pooling = true }.ToString();
 
     /// <summary>The size of the database file in bytes; 0 if it does not exist.</summary>
-    public long DatabaseBytes => LengthOf(_database);
+    public long DatabaseBytes => LengthOf(path);
 
     /// <summary>The size of the write-ahead log in bytes; 0 if it does not exist.</summary>
-    public long LogBytes => LengthOf(_log);
+    public long LogBytes => LengthOf(LogPath);
 
     /// <summary>Whether the database file exists, even if it is empty.</summary>
     public bool Exists => File.Exists(path);
 
     /// <summary>Whether the write-ahead log exists, even if it is empty.</summary>
-    public bool HasLog => File.Exists(_log.FullName);
+    public bool HasLog => File.Exists(LogPath);
 
     /// <summary>Returns the journal that a connection string names.</summary>
     public static JournalFile Of(string connectionString) => new(new SqliteConnectionStringBuilder(connectionString).DataSource);
@@ -214,9 +211,5 @@ internal sealed class JournalFile(string path)
             prepare?.Invoke(connection);
         });
 
-    private static long LengthOf(FileInfo file)
-    {
-        file.Refresh();
-        return file.Exists ? file.Length : 0;
-    }
+    private static long LengthOf(string file) => new FileInfo(file) is { Exists: true } found ? found.Length : 0;
 }
