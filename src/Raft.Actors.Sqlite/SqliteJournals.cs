@@ -22,7 +22,8 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
         {
             // A process whose last sync failed has left pages in memory that are not on the disk.
             if (file.HasLog) FileSync.ForgetMemory(file.LogPath);
-            return Begin(file, JournalMarks.Read(folder), node, wasThere);
+            return SqliteMonitor.Begin(file, JournalMarks.Read(folder), wasThere, host, damage => host.Warn(
+                $"The journal of {node} is damaged: {damage}. {DamagedJournal.WhileRunning(node)}"));
         }
         catch (Exception e) when (SqliteErrors.IsDiskFull(e, folder))
         {
@@ -31,20 +32,6 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
         catch (Exception e) when (e is JournalDamagedException or SqliteException)
         {
             throw Unusable(file, node, e);
-        }
-    }
-
-    private SqliteMonitor Begin(JournalFile file, JournalMarks marks, NodeId node, bool wasThere)
-    {
-        try
-        {
-            return SqliteMonitor.Begin(file, marks, wasThere, host, damage => host.Warn(
-                $"The journal of {node} is damaged: {damage}. {DamagedJournal.WhileRunning(node)}"));
-        }
-        catch
-        {
-            marks.Dispose();
-            throw;
         }
     }
 

@@ -90,22 +90,22 @@ internal sealed class SqliteMonitor : INodeJournal
     /// <param name="file">The journal.</param>
     /// <param name="marks">The marks of the data folder. The monitor disposes them.</param>
     /// <param name="wasThere">Whether the data folder records that it had a journal.</param>
-    /// <param name="host">Logs; null for silence.</param>
+    /// <param name="host">The process.</param>
     /// <param name="onDamage">Called with damage that is found later, while the node runs.</param>
     /// <exception cref="UnusableJournalException">The journal mode does not survive a power failure.</exception>
     /// <exception cref="JournalDamagedException">The journal is damaged.</exception>
     /// <exception cref="SqliteException">The journal can't be used.</exception>
     /// <exception cref="IOException">The marks can't be written.</exception>
     public static SqliteMonitor Begin(
-        JournalFile file, JournalMarks marks, bool wasThere, JournalHost? host = null, Action<string>? onDamage = null)
+        JournalFile file, JournalMarks marks, bool wasThere, JournalHost host, Action<string>? onDamage)
     {
-        host ??= new JournalHost();
         var losses = new GroupLosses(marks);
-        if (Missing(file, marks, wasThere || marks.Exist) is { } missing) losses.RecordForAll(missing);
-        else if (WriteAheadLog.FindDamage(file.LogPath) is { } damage) throw new JournalDamagedException(damage);
-        var connection = file.Open();
+        SqliteConnection? connection = null;
         try
         {
+            if (Missing(file, marks, wasThere || marks.Exist) is { } missing) losses.RecordForAll(missing);
+            else if (WriteAheadLog.FindDamage(file.LogPath) is { } damage) throw new JournalDamagedException(damage);
+            connection = file.Open();
             JournalOrder.Require(connection);
             if (ReachedMark.Short(JournalFile.EventCount(connection), marks.Reached) is { } loss) losses.RecordForAll(loss);
             if (new JournalMove(file.Folder).MayHaveMovedAfter(JournalFile.LastEventAt(connection)))
@@ -123,7 +123,8 @@ internal sealed class SqliteMonitor : INodeJournal
         }
         catch
         {
-            connection.Dispose();
+            connection?.Dispose();
+            marks.Dispose();
             throw;
         }
     }
