@@ -25,18 +25,12 @@ internal sealed class ActorEventStream<TEvent>(ActorSubscription<TEvent> subscri
 
         // The client of the actors limits the subscriptions of the process.
         var streams = new EventStreams(stopping) { Limit = int.MaxValue };
-        try
+        var answer = streams.Answer(async () =>
         {
-            await streams.Answer(async () =>
-            {
-                var start = await Resumed(httpContext.Request).GetStartAsync(httpContext.RequestAborted).ConfigureAwait(false);
-                return ItemsAsync(start, json, stopping, CancellationToken.None);
-            }).ExecuteAsync(httpContext).ConfigureAwait(false);
-        }
-        catch (Exception e) when (!httpContext.Response.HasStarted && KnownProblems.Of(e) is { } problem)
-        {
-            await KnownProblems.WriteAsync(httpContext, problem).ConfigureAwait(false);
-        }
+            var start = await Resumed(httpContext.Request).GetStartAsync(httpContext.RequestAborted).ConfigureAwait(false);
+            return ItemsAsync(start, json, stopping, CancellationToken.None);
+        });
+        await KnownProblems.AnswerAsync(httpContext, answer.ExecuteAsync).ConfigureAwait(false);
     }
 
     private static SseItem<string> Progress(EventPosition position) =>

@@ -111,7 +111,8 @@ internal static class KnownProblems
         return routes;
     }
 
-    private static async Task AnswerAsync(HttpContext context, RequestDelegate route)
+    /// <summary>Runs a route, and answers its expected exceptions with their problems.</summary>
+    public static async Task AnswerAsync(HttpContext context, RequestDelegate route)
     {
         try
         {
