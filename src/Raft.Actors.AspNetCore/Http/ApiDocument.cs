@@ -112,27 +112,19 @@ internal static class ApiDocument
         // ASP.NET Core has found those of the path; the document describes them better.
         operation.Parameters =
             [.. document.Parameters, .. operation.Parameters?.Where(p => p.In != ParameterLocation.Path) ?? []];
-        if (document.Body is { } body)
-            operation.RequestBody = new OpenApiRequestBody
-            {
-                Description = body,
-                Required = true,
-                Content = Of(Binary, Bytes(), document.BodyExample),
-            };
-
-        if (document.JsonBody is { } json)
-            operation.RequestBody = new OpenApiRequestBody
-            {
-                Required = true,
-                Content = Of(Json, json, document.BodyExample),
-            };
+        if (document.Body is not null) operation.RequestBody = BodyOf(document, Binary, Bytes());
+        if (document.JsonBody is { } json) operation.RequestBody = BodyOf(document, Json, json);
 
         foreach (var (status, response) in operation.Responses ?? [])
             Describe((OpenApiResponse)response, status, document);
     }
 
-    private static Dictionary<string, OpenApiMediaType> Of(string type, OpenApiSchema schema, JsonNode? example) =>
-        new() { [type] = new() { Schema = schema, Example = example } };
+    private static OpenApiRequestBody BodyOf(RouteDocument document, string type, OpenApiSchema schema) => new()
+    {
+        Description = document.Body,
+        Required = true,
+        Content = new Dictionary<string, OpenApiMediaType> { [type] = new() { Schema = schema, Example = document.BodyExample } },
+    };
 
     private static void Describe(OpenApiResponse response, string status, RouteDocument document)
     {

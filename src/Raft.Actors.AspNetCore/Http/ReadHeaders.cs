@@ -20,11 +20,7 @@ internal static class ReadHeaders
             Description = "The consistency of the read. `stale` warns that later writes may be missing.",
             Schema = ApiDocument.Text(),
         },
-        [ApiNames.IndexHeader] = new OpenApiHeader
-        {
-            Description = "The last log index that the response reflects. Also sent with 404 and 304.",
-            Schema = new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int64" },
-        },
+        [ApiNames.IndexHeader] = Number("The last log index that the response reflects. Also sent with 404 and 304."),
     };
 
     /// <summary>The further headers of a key, for the documentation of the API.</summary>
