@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.StateMachines.KeyValue.Access;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -32,10 +32,11 @@ internal static class OperatorAccess
     /// <summary>Refuses all requests without the token, and maps the route by which the dashboard logs in.</summary>
     public static void RequireToken(RouteGroupBuilder api, string token)
     {
-        var hash = HashOf(token);
+        // Hashes have one length, so their comparison does not reveal that of the token.
+        var hash = TokenSecret.HashOf(token);
         Require(api, context =>
         {
-            if (!CryptographicOperations.FixedTimeEquals(hash, HashOf(BearerToken.Of(context.Request))))
+            if (!CryptographicOperations.FixedTimeEquals(hash, TokenSecret.HashOf(BearerToken.Of(context.Request))))
                 throw BearerToken.Unauthorized(context, "The token is not that of this service.");
         });
         api.MapGet("/whoami", () => RaftJson.Answer(new CallerAnswer("operator", "admin"))).ExcludeFromDescription();
@@ -50,9 +51,6 @@ internal static class OperatorAccess
         || request.Headers.Keys.Any(name => ProxyHeaders.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase)))
         || request.Headers.Origin.Concat(request.Headers.Referer).Any(page => !Uri.TryCreate(page, UriKind.Absolute, out var url)
             || !(url.IsLoopback || url.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase)));
-
-    /// <summary>Hashes have one length, so their comparison does not reveal that of the token.</summary>
-    private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
     private static void Require(RouteGroupBuilder api, Action<HttpContext> check) => api.AddEndpointFilter((context, next) =>
     {
