@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
+using Raft.Actors.Membership;
 using Raft.Actors.Remote.Security;
 
 namespace Raft.Actors.Remote.Tcp;
@@ -105,11 +106,8 @@ internal class TcpTransport : Transport
                 var socket = await server.AcceptAsync().ConfigureAwait(false);
                 _ = AdmitAsync(socket, listener);
             }
-            catch (ObjectDisposedException)
-            {
-                return;
-            }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.OperationAborted)
+            catch (Exception e)
+                when (e is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
             {
                 return;
             }
@@ -158,7 +156,5 @@ internal class TcpTransport : Transport
         new(SchemeIdentifier, System.Name, host ?? HostOf(endpoint.Address), port ?? endpoint.Port);
 
     private static string HostOf(IPAddress address) =>
-        address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false }
-            ? $"[{address}]"
-            : address.MapToIPv4().ToString();
+        HostAndPort.HostOf(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 }
