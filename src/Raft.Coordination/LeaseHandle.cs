@@ -5,7 +5,7 @@ namespace Raft.Coordination;
 /// acknowledged, on a monotonic clock, and so gives the lease up before the store lets it expire. A lost lease stays lost.
 /// Thread-safe.
 /// </summary>
-#pragma warning disable CA1001 // Lost must stay usable after the disposal, and Lose disposes of the timer.
+#pragma warning disable CA1001 // Lost must stay usable after the disposal, and Abandon disposes of the timer.
 public sealed class LeaseHandle : IAsyncDisposable
 #pragma warning restore CA1001
 {
@@ -35,7 +35,7 @@ public sealed class LeaseHandle : IAsyncDisposable
         _interval = interval < _period / RenewalsPerTimeToLive ? interval : _period / RenewalsPerTimeToLive;
 
         // With the source's own timer, a callback of the holder that throws would end the process.
-        _deadline = requests.Time.CreateTimer(_ => Lose(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _deadline = requests.Time.CreateTimer(_ => Abandon(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _deadline.Change(Left(), Timeout.InfiniteTimeSpan);
         _ = KeepAliveAsync(sentAt);
     }
@@ -72,7 +72,7 @@ public sealed class LeaseHandle : IAsyncDisposable
         lock (_lock) disposal = _disposal ??= done.Task;
         if (disposal == done.Task)
         {
-            Lose();
+            Abandon();
             await TryAsync(() => _requests.Store.RevokeLeaseAsync(Id, CancellationToken.None)).ConfigureAwait(false);
             done.SetResult();
         }
@@ -81,10 +81,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     }
 
     /// <summary>Gives the lease up without revoking it, so that its keys stay until it expires.</summary>
-    public void Abandon() => Lose();
-
-    /// <summary>Stops the renewals and tells the holder.</summary>
-    internal void Lose()
+    public void Abandon()
     {
         _deadline.Dispose();
         try
@@ -125,12 +122,12 @@ public sealed class LeaseHandle : IAsyncDisposable
             isRenewed = await TryAsync(() => RenewAsync(sentAt)).ConfigureAwait(false);
         }
 
-        Lose();
+        Abandon();
     }
 
     private async Task RenewAsync(long sentAt)
     {
-        if (await _requests.Store.KeepAliveAsync(Id, Lost).ConfigureAwait(false) is null) Lose();
+        if (await _requests.Store.KeepAliveAsync(Id, Lost).ConfigureAwait(false) is null) Abandon();
         else Extend(sentAt);
     }
 

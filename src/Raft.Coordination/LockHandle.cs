@@ -52,7 +52,7 @@ public sealed class LockHandle : IAsyncDisposable
     {
         if (IsHeld && await _requests.Store.ProclaimAsync(Name, Lease, value, cancellationToken).ConfigureAwait(false))
             return true;
-        _lease.Lose();
+        _lease.Abandon();
         return false;
     }
 
@@ -70,7 +70,7 @@ public sealed class LockHandle : IAsyncDisposable
                 var holder = await _requests.Store.WaitForHolderAsync(Name, revision, StoreRequests.LongPoll, Lost)
                     .ConfigureAwait(false);
                 if (holder?.FencingToken == FencingToken) revision = holder.Revision;
-                else _lease.Lose();
+                else _lease.Abandon();
             }
             catch (Exception)
             {
