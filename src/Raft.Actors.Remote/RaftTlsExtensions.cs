@@ -49,10 +49,13 @@ public static class RaftTlsExtensions
         {
             SignsLog = options.SignLog,
             AcceptsOtherMessages = options.AcceptOtherMessages,
-            IsExposed = options.IsExposed,
-            Names = options.Names,
         };
-        return builder
+        return builder.WithTransport(setup);
+    }
+
+    /// <summary>Like <see cref="WithRaftTls"/>, for a program that has read its credentials before it starts anything.</summary>
+    internal static AkkaConfigurationBuilder WithTransport(this AkkaConfigurationBuilder builder, TransportSetup setup) =>
+        builder
             .AddSetup(setup)
             .WithDispatcher(RaftDispatchers.Nodes)
             .WithDispatcher(RaftDispatchers.StateMachines)
@@ -67,7 +70,6 @@ public static class RaftTlsExtensions
                 if (setup.CredentialsOf(system) is null)
                     system.Log.Warning(".NET lacks TLS 1.3 on this system, so this process runs without TLS, on loopback.");
             });
-    }
 
     /// <summary>
     /// A serializer's factory is the only code that Akka.Hosting runs with the complete configuration before Akka.Remote starts.

@@ -1,4 +1,3 @@
-using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 
 namespace Raft.Actors.Remote;
@@ -31,15 +30,6 @@ public sealed class RaftTlsOptions
     /// operations.
     /// </summary>
     public string? ClientName { get; set; }
-
-    /// <summary>The credentials, if the caller has read them before it starts anything; otherwise null.</summary>
-    internal CredentialSource? Opened { get; set; }
-
-    /// <inheritdoc cref="TransportSetup.IsExposed"/>
-    internal bool IsExposed { get; set; }
-
-    /// <inheritdoc cref="TransportSetup.Names"/>
-    internal SettingNames Names { get; set; } = SettingNames.OfService;
 
     /// <summary>Whether .NET has TLS 1.3 here.</summary>
     internal bool HasTls13 { get; set; } = Wire.HasTls13;

@@ -18,7 +18,6 @@ internal sealed class ServiceCredentials(string folder, RaftTlsOptions options)
     /// <exception cref="RaftConfigurationException">The files or the configuration can't be used.</exception>
     public CredentialSource? Open(ActorSystem system)
     {
-        if (options.Opened is { } opened) return opened;
         var config = system.Settings.Config;
         RequireOwnTransport(config);
         if (!options.HasTls13)

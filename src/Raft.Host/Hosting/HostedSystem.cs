@@ -16,16 +16,12 @@ internal sealed class HostedSystem(string name, Action<AkkaConfigurationBuilder>
     private IServiceProvider? _services;
 
     /// <summary>Creates the ActorSystem. It listens, but its groups don't run yet. Its end releases all that it has.</summary>
-    public ActorSystem Create(Action<AkkaConfigurationBuilder> transport)
+    public ActorSystem Create(Func<AkkaConfigurationBuilder, AkkaConfigurationBuilder> transport)
     {
         _services = new ServiceCollection()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton<IHostApplicationLifetime, ApplicationLifetime>()
-            .AddAkka(name, akka =>
-            {
-                transport(akka);
-                configure(akka);
-            })
+            .AddAkka(name, akka => configure(transport(akka)))
             .BuildServiceProvider();
         return _services.GetRequiredService<ActorSystem>();
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
@@ -30,16 +31,18 @@ internal static class ActorSystems
     /// <exception cref="StartupException">The configuration can't be used.</exception>
     public static ActorSystem Start(
         string name, OwnAddress remote, Config config, PeerSecurity security, PeerName self,
-        Func<Action<AkkaConfigurationBuilder>, ActorSystem>? create = null)
+        Func<Func<AkkaConfigurationBuilder, AkkaConfigurationBuilder>, ActorSystem>? create = null)
     {
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        var transport = create is null ? null : security.TransportOf(self, remote);
-        var setup = create is null ? BootstrapSetup.Create().WithConfig(config).And(security.SetupOf(self, remote)) : null;
+        var transport = security.SetupOf(self, remote);
+        AkkaConfigurationBuilder AddTransport(AkkaConfigurationBuilder akka) =>
+            security.Folder is null ? akka.AddSetup(transport) : akka.WithTransport(transport);
         try
         {
-            var system = create?.Invoke(transport!) ?? ActorSystem.Create(name, setup!);
+            var system = create?.Invoke(AddTransport)
+                ?? ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(config).And(transport));
 
             // The doctor must also know of an exposed process whose operator has kept Akka.NET's transport.
             if (!TcpSettings.NamesOwnTransport(config)) ProvingTransport.AddTo(system);

@@ -1,6 +1,4 @@
-using Akka.Hosting;
 using Raft.Actors.Configuration;
-using Raft.Actors.Remote;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
@@ -87,24 +85,6 @@ internal sealed record PeerSecurity
             IsExposed = IsExposedElsewhere || Warning(address) is not null,
             Names = Names,
         };
-    }
-
-    /// <summary>Like <see cref="SetupOf"/>, for an ActorSystem of Akka.Hosting.</summary>
-    /// <exception cref="BadVariableException">The credentials can't be used, or the address needs some.</exception>
-    public Action<AkkaConfigurationBuilder> TransportOf(PeerName name, OwnAddress address)
-    {
-        if (Folder is null)
-        {
-            var plain = SetupOf(name, address);
-            return akka => akka.AddSetup(plain);
-        }
-
-        var credentials = Open(name, address);
-        return akka => akka.WithRaftTls(Folder, tls =>
-        {
-            (tls.SignLog, tls.AcceptOtherMessages) = (SignsLog, false);
-            (tls.Opened, tls.IsExposed, tls.Names) = (credentials, IsExposedElsewhere, Names);
-        });
     }
 
     /// <summary>Returns the credentials of a process that has a <see cref="Folder"/>.</summary>
