@@ -12,6 +12,7 @@ using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.State;
 using Raft.Actors.Protocol;
 using Raft.Actors.RocksDb;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Persistence;
 
@@ -67,14 +68,11 @@ public static class RaftPersistenceExtensions
     private static void DeleteCaches(ActorSystem system, RaftPersistenceOptions options)
     {
         if (JournalSetup.FolderOf(system) is not { } folder) return;
-        try
+        // The file only takes space, and the journal says what is wrong with its folder.
+        BestEffort.OnDisk(() =>
         {
             foreach (var group in Names(options)) File.Delete(Path.Combine(folder, $"{group}.cache"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The file only takes space, and the journal says what is wrong with its folder.
-        }
+        });
     }
 
     private static void Check(ActorSystem system, RaftPersistenceOptions options)

@@ -1,3 +1,4 @@
+using Raft.Actors.Storage;
 using Raft.Actors.Stores;
 
 namespace Raft.Actors.RocksDb;
@@ -32,14 +33,8 @@ internal sealed class DamageMark(string folder)
 
     public void Write(string why)
     {
-        try
-        {
-            File.WriteAllText(_file, why);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next read of the damage tries again.
-        }
+        // If this fails, the next read of the damage tries again.
+        BestEffort.OnDisk(() => File.WriteAllText(_file, why));
     }
 
     private static bool IsUnreadable(string file)

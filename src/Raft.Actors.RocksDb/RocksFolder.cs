@@ -54,17 +54,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     private ProcessStores Process => field ??= process();
 
     /// <summary>Returns the size of the files in a folder, which may change meanwhile; 0 if it can't be read.</summary>
-    public static long SizeOf(string folder)
-    {
-        try
-        {
-            return new DirectoryInfo(folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return 0;
-        }
-    }
+    public static long SizeOf(string folder) => BestEffort.OnDisk(
+        () => new DirectoryInfo(folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0), otherwise: 0L);
 
     public IDisposable Join() => Process.Join();
 
@@ -85,17 +76,14 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
 
     public void Pin(long id)
     {
-        try
+        // If this fails, the next look at the store tries again.
+        BestEffort.OnDisk(() =>
         {
             lock (_lock) _pinned.Add(id);
             if (File.Exists(PinOf(id))) return;
             File.Create(PinOf(id)).Dispose();
             FileSync.Folder(PathOf(id));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next look at the store tries again.
-        }
+        });
     }
 
     public bool IsPinned(long id)
@@ -107,16 +95,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     {
         lock (_lock)
         {
-            try
-            {
-                if (_open.Contains(id) || _path is null || !Directory.Exists(PathOf(id))) return false;
-                Delete(PathOf(id));
-                return true;
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return false;
-            }
+            if (_open.Contains(id) || _path is null || !Directory.Exists(PathOf(id))) return false;
+            return BestEffort.OnDisk(() => Delete(PathOf(id)));
         }
     }
 

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage;
+
 namespace Raft.Actors.RocksDb;
 
 /// <summary>
@@ -26,14 +28,11 @@ internal static class TemporaryFolders
 
     private static void DeleteUnlessHeld(string folder)
     {
-        try
+        // This fails if its process runs, or is another user's.
+        BestEffort.OnDisk(() =>
         {
             Hold(folder, FileMode.Open).Dispose();
             Directory.Delete(folder, recursive: true);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Its process runs, or is another user's.
-        }
+        });
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sql;
 
@@ -70,14 +71,8 @@ internal sealed class GroupLosses(JournalMarks marks)
             if (!marks.Groups.Contains(persistenceId)) _unlisted.Add(persistenceId);
             var loss = IsForAll || marks.UntoldGroups.Contains(persistenceId) ? marks.Loss : null;
             if (loss is not null) _told[persistenceId] = false;
-            try
-            {
-                Save();
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // A group on a full disk still serves reads, and the monitor saves again.
-            }
+            // A group on a full disk still serves reads, and the monitor saves again.
+            BestEffort.OnDisk(Save);
 
             return loss;
         }

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage;
+
 namespace Raft.Actors.Sqlite;
 
 /// <summary>
@@ -51,14 +53,7 @@ internal sealed class DiskReserve(string folder, long bytes)
     public bool Release()
     {
         IsHeld = false;
-        try
-        {
-            return Release(folder);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        return BestEffort.OnDisk(() => Release(folder), otherwise: false);
     }
 
     private static string PathIn(string folder) => Path.Combine(folder, "disk-reserve");

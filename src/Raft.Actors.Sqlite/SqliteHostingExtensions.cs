@@ -9,6 +9,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sqlite;
 
@@ -107,14 +108,8 @@ public static class SqliteHostingExtensions
     /// <summary>A service may put files of its own there, such as a snapshot store, before its ActorSystem starts.</summary>
     private static void CreateEarly(string path)
     {
-        try
-        {
-            Directory.CreateDirectory(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The start says what is wrong with the folder.
-        }
+        // The start says what is wrong with the folder.
+        BestEffort.OnDisk(() => Directory.CreateDirectory(path));
     }
 
     /// <summary>The plugin opens its own connections, and a connection string can't set a pragma.</summary>

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage;
+
 namespace Raft.Hosting;
 
 /// <summary>
@@ -16,17 +18,14 @@ internal static class PrivateFolder
 
     private static void Ignore(string? folder, string[] patterns)
     {
-        try
+        // A folder that is full or read-only is not in a working copy.
+        BestEffort.OnDisk(() =>
         {
             if (!Directory.Exists(folder)) return;
             var file = Path.Combine(folder, ".gitignore");
             if (!File.Exists(file)) File.WriteAllLines(file, [".gitignore", .. patterns]);
             else if (patterns.Except(File.ReadAllLines(file)).ToArray() is [_, ..] missing)
                 File.AppendAllLines(file, ["", .. missing]);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A folder that is full or read-only is not in a working copy.
-        }
+        });
     }
 }

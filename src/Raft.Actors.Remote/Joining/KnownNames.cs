@@ -1,6 +1,7 @@
 using System.Net;
 using Raft.Actors.Membership;
 using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Remote.Joining;
 
@@ -109,14 +110,11 @@ internal sealed class KnownNames
 
     private void Write(Dictionary<HostPort, string> names)
     {
-        try
+        // The writer of the members warns of a folder that can't be written.
+        BestEffort.OnDisk(() =>
         {
             File.WriteAllLines(_file + ".new", names.Select(one => $"{one.Key} {one.Value}"));
             File.Move(_file + ".new", _file, overwrite: true);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The writer of the members warns of a folder that can't be written.
-        }
+        });
     }
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Groups;
 
@@ -43,16 +44,5 @@ internal sealed class KeptJournals(string? folder) : IExtension
         if (Directory.Exists(folder)) TryOnDisk(path => File.Delete(Path.Combine(path, group.Value)));
     }
 
-    private bool TryOnDisk(Action<string> work)
-    {
-        try
-        {
-            if (folder is not null) work(folder);
-            return folder is not null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private bool TryOnDisk(Action<string> work) => folder is not null && BestEffort.OnDisk(() => work(folder));
 }

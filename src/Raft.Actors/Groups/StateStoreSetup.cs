@@ -7,6 +7,7 @@ using Akka.Event;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 using Raft.Actors.Stores;
 using Raft.Actors.Tables;
 
@@ -92,15 +93,8 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
 
     private static string[] ReplicasIn(string? root)
     {
-        try
-        {
-            return Directory.Exists(root) ? Directory.GetDirectories(root) : [];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The measurement of the disk reports that.
-            return [];
-        }
+        // The measurement of the disk reports a folder that can't be read.
+        return BestEffort.OnDisk(() => Directory.Exists(root) ? Directory.GetDirectories(root) : [], otherwise: []);
     }
 
     private IEnumerable<StoreFiles> UnusedIn(string path)

@@ -1,5 +1,6 @@
 using System.IO.MemoryMappedFiles;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.StateMachines;
 
@@ -56,14 +57,8 @@ internal sealed class ApplyMarker : IDisposable
         _isDisposed = true;
         _view.Write(Applying, 0L);
         _view.Dispose();
-        try
-        {
-            if (_suspect == default) File.Delete(_path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A file that names no command does no harm.
-        }
+        // A file that names no command does no harm.
+        if (_suspect == default) BestEffort.OnDisk(() => File.Delete(_path));
     }
 
     private static MemoryMappedViewAccessor Map(string path)

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage;
+
 namespace Raft.Hosting.Settings;
 
 /// <summary>The folder of a node that lives as long as its host.</summary>
@@ -7,13 +9,7 @@ internal sealed class TemporaryNode : IDisposable
 
     public void Dispose()
     {
-        try
-        {
-            Directory.Delete(Folder, recursive: true);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The node has not closed a file yet, or the folder is gone. A test must not fail for that.
-        }
+        // The node may not have closed a file yet, or the folder may be gone. A test must not fail for that.
+        BestEffort.OnDisk(() => Directory.Delete(Folder, recursive: true));
     }
 }

@@ -17,15 +17,8 @@ internal sealed class VotersFile(string root)
     /// <summary>Returns the voters that a leader recorded last; none if there is no such record.</summary>
     public IReadOnlySet<string> Read()
     {
-        try
-        {
-            return Voters();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The record is only an aid, so the replica starts without it.
-            return new HashSet<string>();
-        }
+        // The record is only an aid, so the replica can start without it.
+        return BestEffort.OnDisk(Voters, otherwise: []);
     }
 
     /// <summary>

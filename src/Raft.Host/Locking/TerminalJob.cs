@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Locking;
 
@@ -47,15 +48,8 @@ internal sealed class TerminalJob
 
     private static string Read(string process, string file)
     {
-        try
-        {
-            return File.ReadAllText($"/proc/{process}/{file}");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The process has ended, or is hidden.
-            return "";
-        }
+        // The process may have ended, or be hidden.
+        return BestEffort.OnDisk(() => File.ReadAllText($"/proc/{process}/{file}"), otherwise: "");
     }
 
     private sealed record Stat(string Session, string Terminal, bool IsInForeground)

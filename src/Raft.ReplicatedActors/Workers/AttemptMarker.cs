@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Actors.Storage;
 
 namespace Raft.ReplicatedActors.Workers;
 
@@ -61,13 +62,7 @@ internal sealed record LeftAttempt(int Group, Guid Id, string Path)
 {
     public void Delete()
     {
-        try
-        {
-            File.Delete(Path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next process reports the attempt again.
-        }
+        // If this fails, the next process reports the attempt again.
+        BestEffort.OnDisk(() => File.Delete(Path));
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Hosting;
 
@@ -43,15 +44,10 @@ internal sealed partial record TypedPath(string Path, string? Warning = null)
 
     private static bool IsInUse(string path)
     {
-        try
-        {
-            return File.Exists(path) || (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any());
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It may have data, and its user reports why it can't be read.
-            return true;
-        }
+        // A path that can't be read may have data, and its user reports the failure.
+        return BestEffort.OnDisk(
+            () => File.Exists(path) || (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any()),
+            otherwise: true);
     }
 
     [GeneratedRegex(@"\s#(?:\s|[A-Za-z])|[\r\n]")]
