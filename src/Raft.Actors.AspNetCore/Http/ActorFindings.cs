@@ -52,7 +52,7 @@ internal static class ActorFindings
     {
         var (retrying, waiting, parked, behind) = kind.FailedMessages;
         string Has(long count, string status) =>
-            $"{kind.Name} has {Readable.Number(count)} {(count == 1 ? "message" : "messages")} {status}.";
+            $"{kind.Name} has {Readable.Count(count, "message")} {status}.";
         var held = behind == 0 ? "" : $" Later ones of the same senders are held up: {Readable.Number(behind)}.";
         if (parked > 0)
             yield return Messages.Warning(

@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
@@ -41,10 +42,8 @@ internal static class DoctorText
         var warnings = findings.Count(f => f.Severity == "warning");
         return problems + warnings == 0
             ? "Nothing is wrong."
-            : $"{Count(problems, "problem")}, {Count(warnings, "warning")}.";
+            : $"{Readable.Count(problems, "problem")}, {Readable.Count(warnings, "warning")}.";
     }
-
-    private static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
     private static Tone ToneOf(string severity) => severity switch
     {

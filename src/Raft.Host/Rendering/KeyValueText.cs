@@ -49,7 +49,7 @@ internal static class KeyValueText
     }
 
     /// <summary>Returns a number of keys in words.</summary>
-    public static string Keys(int count) => count == 1 ? "1 key" : $"{Readable.Number(count)} keys";
+    public static string Keys(int count) => Readable.Count(count, "key");
 
     /// <summary>Returns a value as whole lines. Of its control characters only tabs and line breaks reach the terminal.</summary>
     public static string ForTerminal(ReadOnlySpan<byte> value)

@@ -21,7 +21,7 @@ internal static class MessagesText
 
     /// <summary>Writes how many messages were resent or discarded.</summary>
     public static void WriteDone(TextWriter output, string what, int count) => Terminal.WriteLine(
-        output, $"{what} {Readable.Number(count)} {(count == 1 ? "message" : "messages")}.", count > 0 ? Tone.Good : Tone.Plain);
+        output, $"{what} {Readable.Count(count, "message")}.", count > 0 ? Tone.Good : Tone.Plain);
 
     private static void Write(TextWriter output, FailedMessageAnswer message)
     {

@@ -11,6 +11,9 @@ internal static class Readable
     /// <summary>Formats a number with digit groups.</summary>
     public static string Grouped(long number) => number.ToString("#,0", CultureInfo.InvariantCulture);
 
+    /// <summary>Formats a number with a regular noun: <c>1 key</c>, <c>3 keys</c>.</summary>
+    public static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{Number(count)} {noun}s";
+
     /// <summary>Formats a duration briefly: <c>850 µs</c>, <c>12 ms</c>, <c>3.4 s</c>, <c>5 min</c>.</summary>
     public static string Duration(TimeSpan time) => time switch
     {

@@ -27,8 +27,7 @@ internal static class LinksRule
     private static Finding? Renewed(NodeId node, PeerView peer) =>
         peer.LinkRenewedMillisecondsAgo is { } ago && ago < Recently.TotalMilliseconds
             ? Subject.About(node).Warning(
-                $"{node} replaced its connection to {peer.NodeId} {peer.LinkRenewals} "
-                + $"{(peer.LinkRenewals == 1 ? "time" : "times")}, last "
+                $"{node} replaced its connection to {peer.NodeId} {Readable.Count(peer.LinkRenewals, "time")}, last "
                 + $"{Readable.Duration(TimeSpan.FromMilliseconds(ago))} ago: the connection was open but delivered nothing.",
                 $"If it happens again, restart {peer.NodeId}, and if that does not help, {node}. Leave their data as it is.")
             : null;
