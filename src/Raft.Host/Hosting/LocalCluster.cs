@@ -1,11 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
-using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 using Raft.Programs.Configuration;
-using MemberStatus = Raft.Actors.Protocol.MemberStatus;
 
 namespace Raft.Host.Hosting;
 
@@ -62,13 +59,13 @@ internal sealed class LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, 
     {
         while (true)
         {
-            var views = await Task.WhenAll(Nodes.Select(n => ViewAsync(n, cancellationToken))).ConfigureAwait(false);
+            var answers = await Task.WhenAll(Nodes.Select(n => AskStatusAsync(n, cancellationToken))).ConfigureAwait(false);
             var leader = Array.FindIndex(
-                views, v => v.Status is { Role: RaftRole.Leader } status && status.LastApplied > LogIndex.Zero);
+                answers, answer => answer is NodeStatus { Role: RaftRole.Leader } status && status.LastApplied > LogIndex.Zero);
             if (leader >= 0) return Nodes[leader];
-            var halted = views.Select(v => v.Down).Where(d => d is { IsHalted: true }).ToArray();
+            var halted = answers.OfType<NodeDown>().Where(down => down.IsHalted).ToArray();
             if (halted.Length > (Nodes.Count - 1) / 2)
-                throw new StartupException($"{halted[0]!.NodeId} halted: {halted[0]!.Reason}");
+                throw new StartupException($"{halted[0].NodeId} halted: {halted[0].Reason}");
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -78,22 +75,6 @@ internal sealed class LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, 
         await Task.WhenAll(Nodes.Select(n => n.DisposeAsync().AsTask())).ConfigureAwait(false);
 
     /// <summary>Ignores timeouts: a node that still recovers does not respond.</summary>
-    private static async Task<NodeView> ViewAsync(NodeHost node, CancellationToken cancellationToken)
-    {
-        var view = new NodeView(new MemberStatus(node.Self.Id, node.Self.Address), Status: null, Down: null);
-        try
-        {
-            var status = await node.Group.GetStatusAsync(StatusTimeout, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-            return view with { Status = status };
-        }
-        catch (NodeDownException e)
-        {
-            return view with { Down = e.Down };
-        }
-        catch (NoAnswerException)
-        {
-            return view;
-        }
-    }
+    private static Task<object?> AskStatusAsync(NodeHost node, CancellationToken cancellationToken) =>
+        node.Group.Node.TryAskAsync<object>(GetStatus.Instance, StatusTimeout, cancellationToken);
 }
