@@ -45,8 +45,7 @@ internal static class JournalSpace
             if (DiskFull.RoomAt(file.Folder) < 3 * file.DatabaseBytes) return;
             host.Info($"{file.Path} is being rewritten, once, so that it can shrink from now on.");
             Begin(connection);
-            using var vacuum = connection.CreateCommand();
-            vacuum.CommandText = "VACUUM";
+            using var vacuum = JournalFile.Command(connection, "VACUUM");
             vacuum.CommandTimeout = 0;
             vacuum.ExecuteNonQuery();
             JournalFile.Checkpoint(connection, "TRUNCATE");
@@ -71,8 +70,7 @@ internal static class JournalSpace
 
         // The pages that move pass through the write-ahead log, so a full disk has room only for small steps.
         var pages = isTight ? Math.Clamp(room / 8 / PageBytes, PagesPerStep, MaxHaste * PagesPerStep) : PagesPerStep;
-        using var command = connection.CreateCommand();
-        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({pages})");
+        using var command = JournalFile.Command(connection, FormattableString.Invariant($"PRAGMA incremental_vacuum({pages})"));
         command.ExecuteNonQuery();
 
         // SQLite cuts the file when it moves the shorter one out of the write-ahead log.

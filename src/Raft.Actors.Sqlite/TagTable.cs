@@ -10,8 +10,7 @@ internal static class TagTable
     /// <exception cref="SqliteException">The journal can't be used.</exception>
     public static void Create(SqliteConnection connection)
     {
-        using var create = connection.CreateCommand();
-        create.CommandText = """
+        using var create = JournalFile.Command(connection, """
             CREATE TABLE IF NOT EXISTS tags (
               ordering_id INTEGER NOT NULL,
               tag TEXT NOT NULL,
@@ -20,7 +19,7 @@ internal static class TagTable
               PRIMARY KEY (ordering_id, tag));
             CREATE INDEX IF NOT EXISTS tags_persistence_id_sequence_nr_idx ON tags (persistence_id, sequence_nr);
             CREATE INDEX IF NOT EXISTS tags_tag_idx ON tags (tag)
-            """;
+            """);
         create.ExecuteNonQuery();
     }
 
