@@ -42,7 +42,7 @@ public static class PostgresHostingExtensions
             .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)
             .AddHocon(Unfiltered, HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(folder, options.Opened, (_, host) =>
+            .WithJournal(folder, (_, host) =>
             {
                 database.Require(host);
                 return new PostgresMonitor(database, folder, host);

@@ -1,5 +1,3 @@
-using Raft.Actors.Sql;
-
 namespace Raft.Actors.Postgres;
 
 /// <summary>The options of <c>WithPostgresJournal</c>.</summary>
@@ -11,7 +9,4 @@ public sealed class PostgresJournalOptions
     /// <c>raft recover</c> needs it.
     /// </summary>
     public string? Folder { get; set; }
-
-    /// <summary>The journal, if the caller had to open it to learn its node's id. The caller closes it.</summary>
-    internal INodeJournal? Opened { get; set; }
 }

@@ -13,14 +13,18 @@ internal static class JournalHosting
     /// <summary>Adds a journal that is opened when the ActorSystem starts, and closed when it ends.</summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="folder">The full path of the folder to lock; null for none.</param>
-    /// <param name="opened">The journal, if the caller has opened it and will close it; otherwise null.</param>
     /// <param name="open">Opens the journal.</param>
     /// <param name="held">The lock of the folder, if the caller has taken it; the journal releases it.</param>
     /// <param name="isLocal">Whether the journal is in the folder.</param>
     public static AkkaConfigurationBuilder WithJournal(
-        this AkkaConfigurationBuilder builder, string? folder, INodeJournal? opened,
+        this AkkaConfigurationBuilder builder, string? folder,
         Func<ActorSystem, JournalHost, INodeJournal> open, FileStream? held = null, bool isLocal = false) =>
-        builder.WithStateStores(isLocal).With(new JournalSetup(system => opened ?? Open(system, folder, held, open), folder));
+        builder.WithStateStores(isLocal).With(new JournalSetup(system => Open(system, folder, held, open), folder));
+
+    /// <summary>Replaces that journal by one that the caller has opened, to learn its node's id, and will close.</summary>
+    public static AkkaConfigurationBuilder WithOpenedJournal(
+        this AkkaConfigurationBuilder builder, string folder, INodeJournal opened) =>
+        builder.With(new JournalSetup(_ => opened, folder));
 
     /// <summary>The last call counts, as it does in the configuration.</summary>
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)

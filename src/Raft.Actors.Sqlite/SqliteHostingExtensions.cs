@@ -100,7 +100,7 @@ public static class SqliteHostingExtensions
             .AddHocon($"{Plugin}\n{SqliteMonitor.ConfigOf(file)}", HoconAddMode.Prepend)
             .AddHocon("akka.persistence.journal.sql { disk-reserve = 16MiB, replay-filter.mode = fail }", HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(path, options.Opened, (system, host) =>
+            .WithJournal(path, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
                     .Open(path, NodeOf(system.Settings.Config), wasThere: false), held, isLocal: true);
     }

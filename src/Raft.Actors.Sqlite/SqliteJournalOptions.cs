@@ -1,5 +1,3 @@
-using Raft.Actors.Sql;
-
 namespace Raft.Actors.Sqlite;
 
 /// <summary>The options of <c>WithSqliteJournal</c>.</summary>
@@ -11,7 +9,4 @@ public sealed class SqliteJournalOptions
     /// group fails, so that whoever watches it restarts the process. No acknowledged command is lost either way.
     /// </summary>
     public bool EndProcessAfterFailedSync { get; set; }
-
-    /// <summary>The journal, if the caller had to open it to learn its node's id. The caller closes it.</summary>
-    internal INodeJournal? Opened { get; set; }
 }

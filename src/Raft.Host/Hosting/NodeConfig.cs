@@ -36,10 +36,10 @@ internal static class NodeConfig
         this AkkaConfigurationBuilder akka, Config config, NodeOptions options, DataFolder data)
     {
         if (options.Postgres is { } database)
-            akka.WithPostgresJournal(database.ConnectionString, own => (own.Folder, own.Opened) = (data.Folder, data.Journal));
+            akka.WithPostgresJournal(database.ConnectionString, own => own.Folder = data.Folder);
         else
-            akka.WithSqliteJournal(data.Folder, own => own.Opened = data.Journal);
-        return akka.AddHocon(config, HoconAddMode.Replace);
+            akka.WithSqliteJournal(data.Folder);
+        return akka.WithOpenedJournal(data.Folder, data.Journal).AddHocon(config, HoconAddMode.Replace);
     }
 
     /// <summary>Refuses placement, which needs the system group of a service.</summary>
