@@ -1,9 +1,9 @@
-using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 
@@ -51,8 +51,8 @@ internal sealed class ServiceCredentials(string folder, RaftTlsOptions options)
             throw Refusal($"akka.remote.enabled-transports may name only {TcpSettings.Section}. Remove the others.");
     }
 
-    private static bool IsOnLoopback(Config config) => config.GetString($"{TcpSettings.Section}.hostname") is { } host
-        && (host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address)));
+    private static bool IsOnLoopback(Config config) =>
+        config.GetString($"{TcpSettings.Section}.hostname") is { } host && new HostPort(host, Port: 0).IsLoopback;
 
     private PeerName NameOf(ActorSystem system)
     {

@@ -21,8 +21,6 @@ namespace Raft.Hosting;
 /// <param name="isOwn">Whether the ActorSystem exists only for Raft.</param>
 internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
 {
-    private const string Tcp = "akka.remote.dot-netty.tcp";
-
     /// <param name="services">The application's services.</param>
     /// <param name="name">The name of an ActorSystem that exists only for Raft.</param>
     /// <param name="raft">What the service replicates.</param>
@@ -94,7 +92,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     private void AddTransport(AkkaConfigurationBuilder akka)
     {
         if (!settings.UsesTls || akka.Setups.OfType<TransportSetup>().Any()) return;
-        var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{Tcp}.hostname") ?? "";
+        var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{TcpSettings.Section}.hostname") ?? "";
         if (settings.Certificates is null && !Loopback.Is(host)) throw ServiceSettings.NeedsCertificates($"'{host}'");
         akka.WithRaftTls(settings.Certificates ?? settings.OwnCertificates, tls =>
         {

@@ -12,9 +12,6 @@ namespace Raft.Programs.Addresses;
 /// <param name="Advertised">The address that other processes use. Port 0 stands for the port that is bound.</param>
 internal sealed record OwnAddress(HostPort Advertised)
 {
-    /// <summary>The default port of Akka.Remote.</summary>
-    public const int DefaultPort = LocalAddress.DefaultPort;
-
     /// <summary>The address to listen on if it differs, as behind NAT; otherwise null.</summary>
     public HostPort? Bind { get; init; }
 
@@ -43,7 +40,7 @@ internal sealed record OwnAddress(HostPort Advertised)
         var bind = BindOf(variables);
         var written = variables.Parse("RAFT_REMOTE", text => Resolve(HostPort.ParseReachable(text)))
             ?? (bind is { IsAny: false } ? Resolve(bind) : null);
-        return (written is null ? Choose(seeds, bind?.Port ?? DefaultPort) : new OwnAddress(written)) with { Bind = bind };
+        return (written is null ? Choose(seeds, bind) : new OwnAddress(written)) with { Bind = bind };
     }
 
     /// <summary>Reads <c>RAFT_REMOTE_BIND</c>; null if it is not set.</summary>
@@ -69,9 +66,9 @@ internal sealed record OwnAddress(HostPort Advertised)
         }
     }
 
-    private static OwnAddress Choose(IReadOnlyList<HostPort> seeds, int port)
+    private static OwnAddress Choose(IReadOnlyList<HostPort> seeds, HostPort? bind)
     {
-        var (chosen, why) = LocalAddress.Choose(seeds, port);
+        var (chosen, why) = LocalAddress.Choose(seeds, bind?.Port ?? LocalAddress.DefaultPort);
         return new OwnAddress(chosen) { Choice = $"RAFT_REMOTE is not set. This process advertises {chosen}, {why}." };
     }
 }

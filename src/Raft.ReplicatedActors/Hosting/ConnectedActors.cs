@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -53,11 +52,10 @@ internal sealed class ConnectedActors : IExtension
             return RaftClient.Create(system, () => [.. nodes.All], settings, ContactKind.Listed, nodes.Cluster);
         }
 
-        var services = ((ServiceProviderDependencyResolver)DependencyResolver.For(system).Resolver).ServiceProvider;
         var client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
         {
             Codec = service.Codec,
-            Filters = new ActorFilters(services.GetServices<IActorFilter>),
+            Filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>),
         };
         system.RegisterOnTermination(client.Dispose);
         return client;
