@@ -63,7 +63,13 @@ internal abstract class Check(string name, string source)
     public virtual void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply) { }
 
     /// <summary>A write has put events of a node on its disk.</summary>
-    public virtual void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events) { }
+    public virtual void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    {
+        for (var i = 0; i < events.Count; i++) OnEventWritten(cluster, node, events[i]);
+    }
+
+    /// <summary>One event of a write, unless <see cref="OnWritten"/> is overridden. The disk already has them all.</summary>
+    public virtual void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e) { }
 
     /// <summary>
     /// A node that is down lost all or the newest events of its disk. The view is a new one; the remaining events are reported

@@ -34,7 +34,7 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnQueriesDelivered { get; } = Overriding(all, nameof(Check.OnQueriesDelivered));
 
-    public Check[] OnWritten { get; } = Overriding(all, nameof(Check.OnWritten));
+    public Check[] OnWritten { get; } = Overriding(all, nameof(Check.OnWritten), nameof(Check.OnEventWritten));
 
     public Check[] OnStoreCommitted { get; } = Overriding(all, nameof(Check.OnStoreCommitted));
 
@@ -70,7 +70,7 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnEnd { get; } = Overriding(all, nameof(Check.OnEnd));
 
-    private static Check[] Overriding(IReadOnlyList<Check> all, string method) =>
-        [.. all.Where(check => Overrides.GetOrAdd(
-            (check.GetType(), method), key => key.Check.GetMethod(key.Method)!.DeclaringType != typeof(Check)))];
+    private static Check[] Overriding(IReadOnlyList<Check> all, params string[] methods) =>
+        [.. all.Where(check => methods.Any(method => Overrides.GetOrAdd(
+            (check.GetType(), method), key => key.Check.GetMethod(key.Method)!.DeclaringType != typeof(Check))))];
 }

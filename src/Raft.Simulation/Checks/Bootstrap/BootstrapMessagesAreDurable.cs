@@ -13,18 +13,14 @@ internal sealed class BootstrapMessagesAreDurable() : Check("bootstrap messages 
     private readonly Dictionary<string, Journal> _journals = [];
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
-        for (var i = 0; i < events.Count; i++)
-        {
-            var e = events[i];
-            if (e is JournalBegun begun) Of(node.Id.Value).Self = begun.Self;
-            else if (e is BootstrapPromised promised) Of(node.Id.Value).Plan = promised.Plan;
-            else if (e is BootstrapWithdrawn) Of(node.Id.Value).Plan = null;
-            else if (e is ClusterFormed formed) Of(node.Id.Value).Cluster = formed.Cluster;
-            else if (e is ReadmissionSought sought)
-                (Of(node.Id.Value).Self, Of(node.Id.Value).Cluster) = (sought.Self, sought.Formed.Cluster);
-        }
+        if (e is JournalBegun begun) Of(node.Id.Value).Self = begun.Self;
+        else if (e is BootstrapPromised promised) Of(node.Id.Value).Plan = promised.Plan;
+        else if (e is BootstrapWithdrawn) Of(node.Id.Value).Plan = null;
+        else if (e is ClusterFormed formed) Of(node.Id.Value).Cluster = formed.Cluster;
+        else if (e is ReadmissionSought sought)
+            (Of(node.Id.Value).Self, Of(node.Id.Value).Cluster) = (sought.Self, sought.Formed.Cluster);
     }
 
     /// <inheritdoc/>

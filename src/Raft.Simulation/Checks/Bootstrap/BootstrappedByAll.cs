@@ -14,18 +14,15 @@ internal sealed class BootstrappedByAll() : Check("bootstrapped by all", "docs/d
     private bool _hasTalked;
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
-        for (var i = 0; i < events.Count; i++)
+        switch (e)
         {
-            switch (events[i])
-            {
-                case JournalBegun begun: _journals[node.Id] = new Journal(begun.Self); break;
-                case BootstrapPromised promised: OnPromised(node, promised.Plan); break;
-                case BootstrapWithdrawn: OnWithdrawn(node, "withdrew from it"); break;
-                case ClusterFormed formed when _hasTalked: OnFormed(node, formed); break;
-                default: break;
-            }
+            case JournalBegun begun: _journals[node.Id] = new Journal(begun.Self); break;
+            case BootstrapPromised promised: OnPromised(node, promised.Plan); break;
+            case BootstrapWithdrawn: OnWithdrawn(node, "withdrew from it"); break;
+            case ClusterFormed formed when _hasTalked: OnFormed(node, formed); break;
+            default: break;
         }
     }
 

@@ -16,26 +16,23 @@ internal sealed class CommittedStaysOnDisk() : Check("committed stays on disk", 
     public override void OnNodeChanged(ClusterView cluster, NodeChange change) => _committed.Observe(change);
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         var disk = _disks[node];
-        for (var i = 0; i < events.Count; i++)
+        switch (e)
         {
-            switch (events[i])
-            {
-                case EntriesAppended appended:
-                    for (var j = 0; j < appended.Entries.Count; j++) disk.Append(appended.Entries[j]);
-                    break;
-                case LogTruncated truncated:
-                    Compare(cluster, node, disk, truncated.From);
-                    disk.Truncate(truncated);
-                    break;
-                case SnapshotSaved { Kept: null } saved:
-                    Compare(cluster, node, disk, saved.Last.Index.Next());
-                    disk.EndAt(saved.Start);
-                    for (var j = 0; j < saved.Entries.Count; j++) disk.Append(saved.Entries[j]);
-                    break;
-            }
+            case EntriesAppended appended:
+                for (var j = 0; j < appended.Entries.Count; j++) disk.Append(appended.Entries[j]);
+                break;
+            case LogTruncated truncated:
+                Compare(cluster, node, disk, truncated.From);
+                disk.Truncate(truncated);
+                break;
+            case SnapshotSaved { Kept: null } saved:
+                Compare(cluster, node, disk, saved.Last.Index.Next());
+                disk.EndAt(saved.Start);
+                for (var j = 0; j < saved.Entries.Count; j++) disk.Append(saved.Entries[j]);
+                break;
         }
     }
 

@@ -13,20 +13,17 @@ internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raf
     private readonly PerNode<bool> _isOvertaken = new();
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         // A node lowers its durable index before it writes an event that removes entries, so this write is not its own.
-        for (var i = 0; i < events.Count; i++)
+        var isOvertaken = e switch
         {
-            var isOvertaken = events[i] switch
-            {
-                LogTruncated truncated => truncated.From <= node.State.DurableIndex,
-                SnapshotSaved { Kept: null } saved =>
-                    LogIndex.Max(saved.Last.Index, node.Disk.Log.LastIndex) < node.State.DurableIndex,
-                _ => false,
-            };
-            if (isOvertaken) _isOvertaken[node] = true;
-        }
+            LogTruncated truncated => truncated.From <= node.State.DurableIndex,
+            SnapshotSaved { Kept: null } saved =>
+                LogIndex.Max(saved.Last.Index, node.Disk.Log.LastIndex) < node.State.DurableIndex,
+            _ => false,
+        };
+        if (isOvertaken) _isOvertaken[node] = true;
     }
 
     /// <inheritdoc/>

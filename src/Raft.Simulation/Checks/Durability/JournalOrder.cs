@@ -12,19 +12,16 @@ internal sealed class JournalOrder() : Check("journal order", "Raft §5.1–5.3,
     private readonly PerNode<Journal> _journals = new();
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         var journal = _journals[node];
-        for (var i = 0; i < events.Count; i++)
+        Examine();
+        switch (e)
         {
-            Examine();
-            switch (events[i])
-            {
-                case TermStarted started: OnTermStarted(node, journal, started); break;
-                case EntriesAppended appended: OnAppended(node, journal, appended); break;
-                case LogTruncated truncated: OnTruncated(node, journal, truncated); break;
-                case SnapshotSaved saved: OnSnapshot(node, journal, saved); break;
-            }
+            case TermStarted started: OnTermStarted(node, journal, started); break;
+            case EntriesAppended appended: OnAppended(node, journal, appended); break;
+            case LogTruncated truncated: OnTruncated(node, journal, truncated); break;
+            case SnapshotSaved saved: OnSnapshot(node, journal, saved); break;
         }
     }
 

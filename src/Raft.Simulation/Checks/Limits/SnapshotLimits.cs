@@ -10,23 +10,20 @@ namespace Raft.Simulation.Checks.Limits;
 internal sealed class SnapshotLimits() : Check("snapshot limits", "hazard 30")
 {
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
-        for (var i = 0; i < events.Count; i++)
+        var isWithin = e switch
         {
-            var isWithin = events[i] switch
-            {
-                SnapshotPartSaved part => part.Bytes.Length <= cluster.Settings.SnapshotChunkBytes,
-                SnapshotEntriesSaved { Entries: { Count: > 1 } kept } => Bytes(kept) <= cluster.Settings.SnapshotChunkBytes,
-                SnapshotSaved saved => saved.Entries.Count == 0,
-                _ => true,
-            };
-            Examine();
-            if (!isWithin)
-                throw Violated(
-                    $"a part of a snapshot has {cluster.Settings.SnapshotChunkBytes} bytes or one entry, and its last event none",
-                    $"{node} wrote a larger {events[i].GetType().Name}");
-        }
+            SnapshotPartSaved part => part.Bytes.Length <= cluster.Settings.SnapshotChunkBytes,
+            SnapshotEntriesSaved { Entries: { Count: > 1 } kept } => Bytes(kept) <= cluster.Settings.SnapshotChunkBytes,
+            SnapshotSaved saved => saved.Entries.Count == 0,
+            _ => true,
+        };
+        Examine();
+        if (!isWithin)
+            throw Violated(
+                $"a part of a snapshot has {cluster.Settings.SnapshotChunkBytes} bytes or one entry, and its last event none",
+                $"{node} wrote a larger {e.GetType().Name}");
     }
 
     private static int Bytes(IEnumerable<LogEntry> entries) => entries.Sum(entry => entry.EncodedBytes);

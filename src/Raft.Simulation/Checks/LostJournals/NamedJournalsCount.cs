@@ -16,13 +16,10 @@ internal sealed class NamedJournalsCount() : Check("named journals count", "docs
     private readonly Dictionary<NodeId, long> _participants = [];
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
-        for (var i = 0; i < events.Count; i++)
-        {
-            if (events[i] is not ClusterFormed formed) continue;
-            foreach (var participant in formed.Participants) _participants[participant.Node] = participant.Journal;
-        }
+        if (e is not ClusterFormed formed) return;
+        foreach (var participant in formed.Participants) _participants[participant.Node] = participant.Journal;
     }
 
     /// <inheritdoc/>

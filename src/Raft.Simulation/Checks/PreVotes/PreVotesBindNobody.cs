@@ -49,18 +49,15 @@ internal sealed class PreVotesBindNobody() : Check("pre-votes bind nobody", "dis
     }
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         var memory = _memories[node];
-        for (var i = 0; i < events.Count; i++)
-        {
-            if (events[i] is not TermStarted started) continue;
-            Examine();
-            if (started == memory.OnDisk)
-                throw Violated(
-                    $"the disk of {node} had term {started.Term} with {Show(started.VotedFor)}", "the same was written again");
-            memory.OnDisk = started;
-        }
+        if (e is not TermStarted started) return;
+        Examine();
+        if (started == memory.OnDisk)
+            throw Violated(
+                $"the disk of {node} had term {started.Term} with {Show(started.VotedFor)}", "the same was written again");
+        memory.OnDisk = started;
     }
 
     private static string Show(NodeId? vote) => vote is { } candidate ? $"a vote for {candidate}" : "no vote";

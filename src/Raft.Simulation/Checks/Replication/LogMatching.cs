@@ -25,22 +25,19 @@ internal sealed class LogMatching() : Check("log matching", "Raft §5.3, Figure 
     }
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         var disk = _disks[node];
-        for (var i = 0; i < events.Count; i++)
+        switch (e)
         {
-            switch (events[i])
-            {
-                case EntriesAppended appended:
-                    for (var j = 0; j < appended.Entries.Count; j++) Take(appended.Entries[j], disk, node);
-                    break;
-                case LogTruncated truncated: disk.Truncate(truncated); break;
-                case SnapshotSaved { Kept: null } saved:
-                    disk.EndAt(saved.Start);
-                    for (var j = 0; j < saved.Entries.Count; j++) Take(saved.Entries[j], disk, node);
-                    break;
-            }
+            case EntriesAppended appended:
+                for (var j = 0; j < appended.Entries.Count; j++) Take(appended.Entries[j], disk, node);
+                break;
+            case LogTruncated truncated: disk.Truncate(truncated); break;
+            case SnapshotSaved { Kept: null } saved:
+                disk.EndAt(saved.Start);
+                for (var j = 0; j < saved.Entries.Count; j++) Take(saved.Entries[j], disk, node);
+                break;
         }
     }
 

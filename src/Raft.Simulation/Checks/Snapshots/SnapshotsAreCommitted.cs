@@ -20,19 +20,16 @@ internal sealed class SnapshotsAreCommitted() : Check("snapshots are committed",
     }
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
-        for (var i = 0; i < events.Count; i++)
-        {
-            if (events[i] is not SnapshotSaved saved) continue;
-            Examine();
-            Compare(node, saved.Last);
-            Compare(node, saved.Start);
-            if (saved.Start.Index > saved.Last.Index)
-                throw Violated(
-                    $"{node} saved a snapshot up to entry {saved.Last.Index}",
-                    $"it dropped the entries up to {saved.Start.Index}");
-        }
+        if (e is not SnapshotSaved saved) return;
+        Examine();
+        Compare(node, saved.Last);
+        Compare(node, saved.Start);
+        if (saved.Start.Index > saved.Last.Index)
+            throw Violated(
+                $"{node} saved a snapshot up to entry {saved.Last.Index}",
+                $"it dropped the entries up to {saved.Start.Index}");
     }
 
     private LogIndex Next() => new(_committed.Count + 1);

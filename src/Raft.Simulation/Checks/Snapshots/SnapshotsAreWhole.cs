@@ -13,16 +13,13 @@ internal sealed class SnapshotsAreWhole() : Check("snapshots are whole", "Raft Â
     private readonly PerNode<Journal> _journals = new();
 
     /// <inheritdoc/>
-    public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
+    public override void OnEventWritten(ClusterView cluster, NodeView node, RaftEvent e)
     {
         var journal = _journals[node];
-        for (var i = 0; i < events.Count; i++)
-        {
-            journal.Events++;
-            if (events[i] is SnapshotPartSaved part) journal.Take(part);
-            else if (events[i] is SnapshotEntriesSaved kept) journal.Kept += kept.Entries.Count;
-            else if (events[i] is SnapshotSaved saved) Take(node, journal, saved);
-        }
+        journal.Events++;
+        if (e is SnapshotPartSaved part) journal.Take(part);
+        else if (e is SnapshotEntriesSaved kept) journal.Kept += kept.Entries.Count;
+        else if (e is SnapshotSaved saved) Take(node, journal, saved);
     }
 
     /// <inheritdoc/>
