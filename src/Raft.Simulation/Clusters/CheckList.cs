@@ -3,7 +3,7 @@ using Raft.Simulation.Checks;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>The checks of a run and, for each kind of observation, those that use it. Most checks use few.</summary>
+/// <summary>The checks of a run and, for each frequent kind of observation, those that use it. Most checks use few.</summary>
 /// <param name="all">All checks.</param>
 internal sealed class CheckList(IReadOnlyList<Check> all)
 {
@@ -38,12 +38,6 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnStoreCommitted { get; } = Overriding(all, nameof(Check.OnStoreCommitted));
 
-    public Check[] OnStoreDeleting { get; } = Overriding(all, nameof(Check.OnStoreDeleting));
-
-    public Check[] OnDiskLost { get; } = Overriding(all, nameof(Check.OnDiskLost));
-
-    public Check[] OnDeleted { get; } = Overriding(all, nameof(Check.OnDeleted));
-
     public Check[] OnDeciding { get; } = Overriding(all, nameof(Check.OnDeciding));
 
     public Check[] OnDecided { get; } = Overriding(all, nameof(Check.OnDecided));
@@ -60,15 +54,9 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnWatched { get; } = Overriding(all, nameof(Check.OnWatched));
 
-    public Check[] OnRestored { get; } = Overriding(all, nameof(Check.OnRestored));
-
     public Check[] OnInvoked { get; } = Overriding(all, nameof(Check.OnInvoked));
 
     public Check[] OnReturned { get; } = Overriding(all, nameof(Check.OnReturned));
-
-    public Check[] OnUnexplainedFailure { get; } = Overriding(all, nameof(Check.OnUnexplainedFailure));
-
-    public Check[] OnEnd { get; } = Overriding(all, nameof(Check.OnEnd));
 
     private static Check[] Overriding(IReadOnlyList<Check> all, params string[] methods) =>
         [.. all.Where(check => methods.Any(method => Overrides.GetOrAdd(

@@ -236,8 +236,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         if (HasHistoryEnded) return;
         Violation ??= Replay.Compare(node, lastCommand, bytes);
         if (restored is null) return;
-        var cluster = Cluster;
-        foreach (var check in _checks.OnRestored) check.OnRestored(cluster, node, lastCommand);
+        foreach (var check in _checks.All) check.OnRestored(Cluster, node, lastCommand);
         Violation ??= Invariant.Examine(node, lastCommand, restored);
     }
 
@@ -253,7 +252,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     public void OnStoreDeleting(NodeView node, long id, bool isDiskFull)
     {
-        foreach (var check in _checks.OnStoreDeleting) check.OnStoreDeleting(node, id, isDiskFull);
+        foreach (var check in _checks.All) check.OnStoreDeleting(node, id, isDiskFull);
     }
 
     public void OnLeadershipLeased(NodeView node, LeadershipLease lease, Func<bool> isValid)
@@ -277,14 +276,12 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             VoterCount = _cluster.VoterCount,
         };
         OnNote(node, "its disk lost data");
-        var cluster = Cluster;
-        foreach (var check in _checks.OnDiskLost) check.OnDiskLost(cluster, node.View);
+        foreach (var check in _checks.All) check.OnDiskLost(Cluster, node.View);
     }
 
     public void OnDeleted(NodeView node, long toSequenceNr)
     {
-        var cluster = Cluster;
-        foreach (var check in _checks.OnDeleted) check.OnDeleted(cluster, node, toSequenceNr);
+        foreach (var check in _checks.All) check.OnDeleted(Cluster, node, toSequenceNr);
     }
 
     public void OnUpOrDown(SimulatedNode node, bool isUp, string why)
@@ -349,9 +346,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
         if (InjectedFaults.Explain(node, error.Cause) || (machine is ClonedMachine && error.Cause is null or NodeHaltedException))
             return;
-        var cluster = Cluster;
-        foreach (var check in _checks.OnUnexplainedFailure)
-            check.OnUnexplainedFailure(cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
+        foreach (var check in _checks.All)
+            check.OnUnexplainedFailure(Cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
     }
 
     /// <summary>Raft promises nothing while a member lies, so no check observes what follows.</summary>
@@ -373,9 +369,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>The run is over.</summary>
     public void End()
     {
-        var cluster = Cluster;
         _watchers.End();
-        foreach (var check in _checks.OnEnd) check.OnEnd(cluster);
+        foreach (var check in _checks.All) check.OnEnd(Cluster);
         try
         {
             Judged = group.Workload.Verify(_history);
