@@ -182,7 +182,7 @@ internal sealed class SimulationRun(RunPlan plan, TraceRecorder? recorder = null
             new Dictionary<FaultKind, long>(observers[0].Faults),
             new Dictionary<string, long>(checks)
             {
-                [WorkloadInvariant.Name] = observers.Sum(o => o.Invariant.Examined),
+                [observers[0].Invariant.Name] = observers.Sum(o => o.Invariant.Examined),
                 [StateReplay.Name] = observers.Sum(o => o.Replay.Examined),
                 [world.AllGroups.MaxBy(group => group.Observer.Judged)!.Workload.Criterion] = observers.Sum(o => o.Judged),
                 [Recovery.Name] = violation is null ? 1 : 0,

@@ -56,7 +56,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     public ServedRequests Served { get; } = new();
 
-    public WorkloadInvariant Invariant { get; } = new(group.Workload);
+    public WorkloadRule Invariant { get; } = new("the workload's invariant", group, "Workload.Examine");
 
     public StateReplay Replay { get; } = new(group.Workload);
 
@@ -206,7 +206,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
         // The workload knows best what is wrong.
         (group.Workload as IHostedWorkload)?.OnApplied(node, context, command, machine);
-        Violation ??= Invariant.Examine(node, index, machine);
+        ExamineInvariant(node, index, machine);
         foreach (var check in context.IsVoid ? _checks.OnVoid : []) check.OnVoid(index);
         foreach (var check in _checks.OnApplied) check.OnApplied(cluster, node, index, command, result);
         Replay.OnApplied(context, command);
@@ -237,7 +237,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         Violation ??= Replay.Compare(node, lastCommand, bytes);
         if (restored is null) return;
         foreach (var check in _checks.All) check.OnRestored(Cluster, node, lastCommand);
-        Violation ??= Invariant.Examine(node, lastCommand, restored);
+        ExamineInvariant(node, lastCommand, restored);
     }
 
     public void OnStoreCommitted(NodeView node, long id, IStoreReader store)
@@ -380,5 +380,12 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             Found(e.Violation);
             throw;
         }
+    }
+
+    private void ExamineInvariant(NodeView node, LogIndex index, IStateMachine machine)
+    {
+        if (Violation is not null) return;
+        var problem = group.Workload.Examine(machine);
+        if (!Invariant.Holds(problem is null)) Invariant.Violated($"{node} applied entry {index}", problem!);
     }
 }

@@ -153,7 +153,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
     /// <summary>Ends the run with a clause that says what is wrong.</summary>
     public void OnProblem(string problem) => Group.Observer.Found(
-        new Violation(WorkloadInvariant.Name, "Simulate.Actors", "an actor has got a message", problem));
+        new Violation(Group.Observer.Invariant.Name, "Simulate.Actors", "an actor has got a message", problem));
 
     protected ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
         ?? (_first._processes[process] = new ActorProcess(Group.World, process, _first, _waits));
