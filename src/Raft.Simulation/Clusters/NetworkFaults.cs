@@ -9,12 +9,10 @@ internal sealed class NetworkFaults(SimulatedGroup group)
     /// <returns>An action that ends the fault.</returns>
     public Action Begin(Fault fault) => fault.Kind switch
     {
-        FaultKind.Loss => On(Touching(fault), link => link.Loss += fault.Strength, link => link.Loss -= fault.Strength),
-        FaultKind.Duplication => On(
-            Touching(fault), link => link.Duplication += fault.Strength, link => link.Duplication -= fault.Strength),
-        FaultKind.Delay => On(Touching(fault), link => link.Delay += fault.Strength, link => link.Delay -= fault.Strength),
-        FaultKind.Reordering => On(
-            Touching(fault), link => link.Reordering += fault.Strength, link => link.Reordering -= fault.Strength),
+        FaultKind.Loss => On(Touching(fault), (link, sign) => link.Loss += sign * fault.Strength),
+        FaultKind.Duplication => On(Touching(fault), (link, sign) => link.Duplication += sign * fault.Strength),
+        FaultKind.Delay => On(Touching(fault), (link, sign) => link.Delay += sign * fault.Strength),
+        FaultKind.Reordering => On(Touching(fault), (link, sign) => link.Reordering += sign * fault.Strength),
         FaultKind.SlowLink => Slow(fault),
         FaultKind.Flapping => Flap(fault, group.Loop.Now + fault.Duration),
         _ => Cut(CutLinks(fault)),
@@ -29,7 +27,7 @@ internal sealed class NetworkFaults(SimulatedGroup group)
         _ => [],
     };
 
-    private Action Cut(IReadOnlyList<(Machine From, Machine To)> links) => On(links, link => link.Cuts++, link => link.Cuts--);
+    private Action Cut(IReadOnlyList<(Machine From, Machine To)> links) => On(links, (link, sign) => link.Cuts += sign);
 
     private Action Flap(Fault fault, TimeSpan end)
     {
@@ -57,15 +55,15 @@ internal sealed class NetworkFaults(SimulatedGroup group)
     {
         var slowness = TimeSpan.FromMilliseconds(fault.Strength);
         var ends = Group(fault.Nodes).ToArray();
-        return On(Both(Between(ends[..1], ends[1..])), link => link.Slowness += slowness, link => link.Slowness -= slowness);
+        return On(Both(Between(ends[..1], ends[1..])), (link, sign) => link.Slowness += sign * slowness);
     }
 
-    private Action On(IReadOnlyList<(Machine From, Machine To)> links, Action<Link> begin, Action<Link> end)
+    private Action On(IReadOnlyList<(Machine From, Machine To)> links, Action<Link, int> add)
     {
-        foreach (var (from, to) in links) begin(group.Network[from, to]);
+        foreach (var (from, to) in links) add(group.Network[from, to], 1);
         return () =>
         {
-            foreach (var (from, to) in links) end(group.Network[from, to]);
+            foreach (var (from, to) in links) add(group.Network[from, to], -1);
         };
     }
 
