@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.Formatting;
 using Raft.Actors.Inspection;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
@@ -29,9 +28,7 @@ internal static class ActorsCommand
             of, under, depth, limit,
         };
         return command.Does((call, cancellationToken) => call.ShowAsync<ActorsAnswer>(
-            $"/api/actors?node={Uri.EscapeDataString(call.Parsed.GetValue(of)!)}"
-            + $"&under={Uri.EscapeDataString(call.Parsed.GetValue(under)!)}"
-            + $"&depth={Readable.Number(call.Parsed.GetValue(depth))}&limit={Readable.Number(call.Parsed.GetValue(limit))}",
+            $"/api/actors?node={Uri.EscapeDataString(call.Parsed.GetValue(of)!)}&{call.QueryOf(under, depth, limit)}",
             ActorsText.Write,
             cancellationToken));
     }

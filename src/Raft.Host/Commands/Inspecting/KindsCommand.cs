@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
@@ -39,14 +38,10 @@ internal static class KindsCommand
             {
                 (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
                 ({ } one, null) => ListAsync(
-                    call,
-                    $"{PathOf(one)}?partial=true&prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
-                    + $"&after={Uri.EscapeDataString(call.Parsed.GetValue(after)!)}"
-                    + $"&limit={call.Parsed.GetValue(limit).ToString(CultureInfo.InvariantCulture)}",
-                    cancellationToken),
-                ({ } one, { } actor) => FindAsync(
-                    call,
-                    $"{PathOf(one)}/actor?name={Uri.EscapeDataString(actor)}&consistency={call.Parsed.GetValue(consistency)}",
+                    call, $"{PathOf(one)}?partial=true&{call.QueryOf(prefix, after, limit)}", cancellationToken),
+                ({ } one, { } actor) => call.ShowAsync<ReplicatedActorAnswer>(
+                    $"{PathOf(one)}/actor?name={Uri.EscapeDataString(actor)}&{call.QueryOf(consistency)}",
+                    KindsText.Write,
                     cancellationToken),
             },
             "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
@@ -68,13 +63,6 @@ internal static class KindsCommand
             await call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'")
                 .ConfigureAwait(false);
         RequireWhole(page.SilentGroups);
-    }
-
-    private static async Task FindAsync(ClientCall call, string path, CancellationToken cancellationToken)
-    {
-        using var answer = await call.Api.ReadAsync(path, call.Error, cancellationToken).ConfigureAwait(false);
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        await call.PrintAsync(call.Api.Parse<ReplicatedActorAnswer>(text), text, KindsText.Write).ConfigureAwait(false);
     }
 
     private static string PathOf(string kind) => $"{Path}/{Uri.EscapeDataString(kind)}";

@@ -107,12 +107,21 @@ internal sealed record ClientCall(ParseResult Parsed, NodeApi Api, bool IsJson)
     /// <summary>Standard output.</summary>
     public TextWriter Out => Parsed.InvocationConfiguration.Output;
 
+    /// <summary>Returns a query with one parameter for each option, of the same name. A missing value is empty.</summary>
+    public string QueryOf(params Option[] options) => string.Join('&', options.Select(option =>
+    {
+        var value = Parsed.GetResult(option)?.GetValueOrDefault<object?>();
+        return $"{option.Name.TrimStart('-')}={Uri.EscapeDataString(FormattableString.Invariant($"{value}"))}";
+    }));
+
     /// <summary>Sends a GET request and prints the response: unchanged with <c>--json</c>, otherwise as text.</summary>
     /// <returns>The parsed response.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
     public async Task<T> ShowAsync<T>(string path, Action<TextWriter, T> write, CancellationToken cancellationToken)
     {
-        var (answer, text) = await Api.GetAsync<T>(path, cancellationToken).ConfigureAwait(false);
+        using var response = await Api.ReadAsync(path, Error, cancellationToken).ConfigureAwait(false);
+        var text = await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        var answer = Api.Parse<T>(text);
         await PrintAsync(answer, text, write).ConfigureAwait(false);
         return answer;
     }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
@@ -56,23 +55,14 @@ internal static class KeyValueCommands
         {
             prefix, limit, cursor, consistency,
         };
-        return command.Does((call, cancellationToken) => ListAsync(
-            call,
-            $"/api/kv?prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
-            + $"&limit={Readable.Number(call.Parsed.GetValue(limit))}"
-            + $"&cursor={Uri.EscapeDataString(call.Parsed.GetValue(cursor)!)}"
-            + $"&consistency={call.Parsed.GetValue(consistency)}",
-            cancellationToken));
+        return command.Does((call, cancellationToken) =>
+            ListAsync(call, $"/api/kv?{call.QueryOf(prefix, limit, cursor, consistency)}", cancellationToken));
     }
 
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
     {
-        using var answer = await call.Api.ReadAsync(path, call.Error, cancellationToken).ConfigureAwait(false);
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        var page = call.Api.Parse<KeyPageAnswer>(text);
-        await call.PrintAsync(page, text, KeyValueText.Write).ConfigureAwait(false);
-        if (call.IsJson) return;
-        if (page.Cursor is { } cursor)
+        var page = await call.ShowAsync<KeyPageAnswer>(path, KeyValueText.Write, cancellationToken).ConfigureAwait(false);
+        if (page.Cursor is { } cursor && !call.IsJson)
             await call.Error.WriteLineAsync($"There are more keys. Continue with --cursor {cursor}").ConfigureAwait(false);
     }
 }

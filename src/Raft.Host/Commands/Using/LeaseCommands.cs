@@ -128,7 +128,7 @@ internal static class LeaseCommands
         var command = new ClientCommand("list", "List leases, a page at a time.", "the response of /api/leases") { limit, after };
         return command.Does(async (call, cancellationToken) =>
         {
-            var path = $"/api/leases?limit={call.Parsed.GetValue(limit)}&after={call.Parsed.GetValue(after)}";
+            var path = $"/api/leases?{call.QueryOf(limit, after)}";
             var page = await call.ShowAsync<LeasePageAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
             if (page.Next is { } next && !call.IsJson)
                 await call.Error.WriteLineAsync($"There are more leases. Continue with --after {next}").ConfigureAwait(false);
@@ -145,8 +145,7 @@ internal static class LeaseCommands
         };
         return command.Does(async (call, cancellationToken) =>
         {
-            var path = $"{PathOf(call.Parsed.GetRequiredValue(id))}?limit={call.Parsed.GetValue(limit)}"
-                + $"&after={Uri.EscapeDataString(call.Parsed.GetValue(after) ?? "")}";
+            var path = $"{PathOf(call.Parsed.GetRequiredValue(id))}?{call.QueryOf(limit, after)}";
             var page = await call.ShowAsync<LeaseKeysAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
             if (page.Next is not null && !call.IsJson)
                 await call.Error.WriteLineAsync("There are more. Continue with --after and the last key.").ConfigureAwait(false);

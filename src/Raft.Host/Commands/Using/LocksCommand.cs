@@ -25,11 +25,7 @@ internal static class LocksCommand
         };
         return command.Does((call, cancellationToken) => call.Parsed.GetValue(name) is { } one
             ? call.ShowAsync<ContendersAnswer>($"/api/locks/{Uri.EscapeDataString(one)}", LockText.Write, cancellationToken)
-            : ListAsync(
-                call,
-                $"/api/locks?prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix) ?? "")}"
-                + $"&limit={call.Parsed.GetValue(limit)}&after={Uri.EscapeDataString(call.Parsed.GetValue(after) ?? "")}",
-                cancellationToken));
+            : ListAsync(call, $"/api/locks?{call.QueryOf(prefix, limit, after)}", cancellationToken));
     }
 
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
