@@ -20,8 +20,7 @@ internal static class ActorsCommand
         under.CompletionSources.Add("/", "/user", "/system", "/temp");
         var depth = NumberOption.Create(
             "--depth", "Maximum number of levels below that actor.", ActorTreeReader.MaxDepth, min: 0, ActorTreeReader.MaxDepth);
-        var limit = NumberOption.Create(
-            "--limit", "Maximum number of actors to show.", ApiLimits.DefaultActors, min: 1, ActorTreeReader.MaxActors);
+        var limit = NumberOption.Limit("actors", ActorTreeReader.MaxActors, ApiLimits.DefaultActors);
         var command = new ClientCommand(
             "actors", "Show the live actor tree of a node, with types and mailbox sizes.", "the response of /api/actors")
         {

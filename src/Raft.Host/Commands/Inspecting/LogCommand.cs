@@ -16,8 +16,7 @@ internal static class LogCommand
     public static Command Create()
     {
         var from = NumberOption.Position("--from", "First index to show. Default: show the end of the log.");
-        var limit = NumberOption.Create(
-            "--limit", "Maximum number of entries to show.", DefaultLimit, min: 1, ApiLimits.MaxLogPage);
+        var limit = NumberOption.Limit("entries", ApiLimits.MaxLogPage, DefaultLimit);
         var command = new ClientCommand("log", "Show entries of a node's log.", "the response of /api/log") { from, limit };
         return command.WithGroupOption().Does((call, cancellationToken) =>
             RunAsync(call, call.Parsed.GetValue(from), call.Parsed.GetValue(limit), cancellationToken));

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands.Inspecting;
 using Raft.Host.Commands.Shared;
@@ -29,8 +28,7 @@ internal static class MessagesCommand
         var (kind, name) = (KindOption(), NameOption());
         var status = ChoiceOption.Create("--status", "Only messages with this status.", [Any, .. Statuses]);
         var after = new Option<string>("--after") { Description = "Continue a listing where the previous page said." };
-        var limit = NumberOption.Create(
-            "--limit", "Maximum number of messages to show.", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
+        var limit = NumberOption.Limit("messages", ActorInspector.MaxPage);
         var consistency = KeyValueCommands.Consistency();
         var command = new ClientCommand(
             "messages",

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.AspNetCore.Api;
 
 namespace Raft.Host.Commands.Shared;
 
@@ -10,6 +11,10 @@ internal static class NumberOption
             .Refusing(text => int.TryParse(text, out var n) && n >= min && n <= max
                 ? null
                 : $"{name} must be a whole number from {min} to {max}.");
+
+    /// <summary>Creates the option <c>--limit</c> of a listing.</summary>
+    public static Option<int> Limit(string items, int max = ApiLimits.MaxKeyPage, int standard = ApiLimits.DefaultPage) =>
+        Create("--limit", $"Maximum number of {items} to show.", standard, min: 1, max);
 
     /// <summary>Creates an option for a log index or a revision. Its value is positive, or null if it is not given.</summary>
     public static Option<long?> Position(string name, string description) =>

@@ -47,8 +47,7 @@ internal static class KeyValueCommands
     private static ClientCommand CreateList()
     {
         var prefix = TextOption.Create("--prefix", "List only keys that start with this text.");
-        var limit = NumberOption.Create(
-            "--limit", "Maximum number of keys to show.", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
+        var limit = NumberOption.Limit("keys");
         var cursor = TextOption.Create("--cursor", "Continue a listing: the cursor that the previous page printed.");
         var consistency = Consistency();
         var command = new ClientCommand("list", "List keys in order, a page at a time.", "the response of /api/kv")

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Formatting;
 using Raft.Client;
@@ -123,7 +122,7 @@ internal static class LeaseCommands
 
     private static ClientCommand CreateList()
     {
-        var limit = Limit("leases");
+        var limit = NumberOption.Limit("leases");
         var after = NumberOption.Position("--after", "Continue a listing after this lease.");
         var command = new ClientCommand("list", "List leases, a page at a time.", "the response of /api/leases") { limit, after };
         return command.Does(async (call, cancellationToken) =>
@@ -137,7 +136,7 @@ internal static class LeaseCommands
 
     private static ClientCommand CreateShow()
     {
-        var (id, limit) = (Id(), Limit("keys"));
+        var (id, limit) = (Id(), NumberOption.Limit("keys"));
         var after = new Option<string?>("--after") { Description = "Show only the keys after this one.", HelpName = "KEY" };
         var command = new ClientCommand("show", "Show the remaining time of a lease, and its keys.", "the lease and its keys")
         {
@@ -151,9 +150,6 @@ internal static class LeaseCommands
                 await call.Error.WriteLineAsync("There are more. Continue with --after and the last key.").ConfigureAwait(false);
         });
     }
-
-    private static Option<int> Limit(string items) => NumberOption.Create(
-        "--limit", $"Maximum number of {items} to show.", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
 
     private static Argument<long> Id() => new("ID") { Description = "The id of the lease.", CustomParser = ParseId };
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
 
@@ -15,8 +14,7 @@ internal static class LocksCommand
         var name = LockCommand.NameArgument("Show the holder of this lock, and those who wait.");
         name.Arity = ArgumentArity.ZeroOrOne;
         var prefix = new Option<string?>("--prefix") { Description = "List only names that start with this text." };
-        var limit = NumberOption.Create(
-            "--limit", "Maximum number of locks to show.", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
+        var limit = NumberOption.Limit("locks");
         var after = new Option<string?>("--after") { Description = "Continue a listing after this name.", HelpName = "NAME" };
         var command = new ClientCommand(
             "locks", "List the locks and elections that have a holder, or the queue of one.", "the response of /api/locks")
