@@ -21,11 +21,9 @@ internal static class RecoverCommand
     /// <param name="variables">The variables of this process, which should be those of the node.</param>
     public static Command Create(Variables variables)
     {
-        var data = new Option<string>("--data")
+        var data = new FolderOption("--data", "The data folder of the node, which must be stopped. Default: RAFT_DATA, or data.")
         {
-            Description = "The data folder of the node, which must be stopped. Default: RAFT_DATA, or data.",
             DefaultValueFactory = FolderOption.From(variables, "RAFT_DATA", "data"),
-            CustomParser = FolderOption.Parse,
         };
         var members = NodeNamesOption.Create(
             "--members",

@@ -18,10 +18,8 @@ internal static class RestoreCommand
     public static Command Create(Variables variables)
     {
         var file = new Argument<string>("FILE") { Description = "The file that raft backup wrote." };
-        var data = new Option<string>("--data")
+        var data = new FolderOption("--data", "The data folder of the first node. It must be empty or missing.")
         {
-            Description = "The data folder of the first node. It must be empty or missing.",
-            CustomParser = FolderOption.Parse,
             Required = true,
         };
         var members = NodeNamesOption.Create(

@@ -25,11 +25,9 @@ internal static class DevCommand
     public static Command Create(Func<string, string?> environment)
     {
         var nodes = NumberOption.Create("--nodes", "Number of nodes.", standard: 3, min: 1, MaxNodes);
-        var data = new Option<string>("--data")
+        var data = new FolderOption("--data", "Data folder. Each node has its own folder in it.")
         {
-            Description = "Data folder. Each node has its own folder in it.",
             DefaultValueFactory = _ => "data",
-            CustomParser = FolderOption.Parse,
         };
         var port = NumberOption.Create(
             "--port", "HTTP port of the first node. The other nodes use the ports after "

@@ -16,12 +16,10 @@ internal sealed class CertCommand(Variables variables)
     private const int MaxNodes = 1000;
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Option<string> _folder = new("--certs")
+    private readonly FolderOption _folder = new("--certs", "The folder of the CA and the certificates. Overrides RAFT_CERTS.")
     {
-        Description = "The folder of the CA and the certificates. Overrides RAFT_CERTS.",
         HelpName = "FOLDER",
         DefaultValueFactory = FolderOption.From(variables, "RAFT_CERTS", "certs"),
-        CustomParser = FolderOption.Parse,
         Recursive = true,
     };
 

@@ -31,12 +31,11 @@ internal static class VerifyCommand
     public static Command Create(Variables variables)
     {
         var path = new Argument<string>("PATH") { Description = "The data folder of a stopped node, a backup, or a receipt." };
-        var certs = new Option<string>("--certs")
+        var certs = new FolderOption(
+            "--certs", "A folder with the cluster's ca.pem, from a source that you trust. Overrides RAFT_CERTS.")
         {
-            Description = "A folder with the cluster's ca.pem, from a source that you trust. Overrides RAFT_CERTS.",
             HelpName = "FOLDER",
             DefaultValueFactory = FolderOption.From(variables, "RAFT_CERTS", "certs"),
-            CustomParser = FolderOption.Parse,
         };
         var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
         Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };

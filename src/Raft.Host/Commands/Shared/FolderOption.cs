@@ -1,15 +1,19 @@
+using System.CommandLine;
 using System.CommandLine.Parsing;
 using Raft.Actors.Hosting;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Shared;
 
-/// <summary>Reads an option that names a folder. No shell expands the tilde in <c>--data=~/n1</c>.</summary>
-internal static class FolderOption
+/// <summary>An option that names a folder. No shell expands the tilde in <c>--data=~/n1</c>.</summary>
+internal sealed class FolderOption : Option<string>
 {
-    /// <summary>The parser of such an option.</summary>
-    public static string Parse(ArgumentResult result) =>
-        Parse(result.Tokens[0].Value, ((OptionResult)result.Parent!).Option.Name, result);
+    public FolderOption(string name, string description)
+        : base(name)
+    {
+        Description = description;
+        CustomParser = result => Parse(result.Tokens[0].Value, name, result);
+    }
 
     /// <summary>Returns the default of such an option: a variable, or else a fixed name.</summary>
     public static Func<ArgumentResult, string> From(Variables variables, string variable, string otherwise) =>

@@ -25,11 +25,8 @@ internal static class BenchCommand
             "--warmup", "Number of unmeasured requests. Default: until the JIT compiler is quiet.", 0, 0, 100_000_000);
         warmup.DefaultValueFactory = null;
         var urls = NodeOption.OfBench();
-        var data = new Option<string?>("--data")
-        {
-            Description = "Folder for the journals. It must not exist yet and is deleted afterwards. Default: a new folder here.",
-            CustomParser = FolderOption.Parse,
-        };
+        var data = new FolderOption(
+            "--data", "Folder for the journals. It must not exist yet and is deleted afterwards. Default: a new folder here.");
         var tls = new Option<bool>("--tls") { Description = "Connect the nodes in this process with mutual TLS." };
         var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };
         var command = new Command(
