@@ -26,7 +26,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
         routes.MapGet("/audit", AuditAsync).Produces<AuditAnswer>().Documented(AccessDocument.Audit);
         if (!allowChanges) return;
         routes.MapPost("/tokens", CreateAsync).Produces<NewTokenAnswer>().Documented(AccessDocument.Create);
-        routes.MapDelete("/tokens/{name}", RevokeAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
+        routes.MapDelete("/tokens/{name}", RevokeAsync).Produces(StatusCodes.Status204NoContent)
             .Documented(AccessDocument.Revoke);
     }
 

@@ -20,8 +20,7 @@ internal sealed class EffectsRoutes(Func<IRaftGroup> group, Func<RaftGroups>? gr
     {
         routes.MapGet("/effects", ListAsync).Produces<EffectsAnswer>().Documented(EffectsDocument.List);
         if (!allowChanges) return;
-        routes.MapDelete("/effects/{id}", DropAsync).Answers(StatusCodes.Status202Accepted, typeof(void))
-            .Documented(EffectsDocument.Drop);
+        routes.MapDelete("/effects/{id}", DropAsync).Produces(StatusCodes.Status202Accepted).Documented(EffectsDocument.Drop);
     }
 
     private async Task<IResult> ListAsync(HttpRequest request, CancellationToken cancellationToken)

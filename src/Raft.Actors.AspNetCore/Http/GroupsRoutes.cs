@@ -16,8 +16,7 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
         routes.MapGet("/groups", ListAsync).Produces<GroupsAnswer>().Documented(GroupsDocument.List);
         if (!allowChanges) return;
         routes.MapPost("/groups", CreateAsync).Produces<GroupAnswer>().Documented(GroupsDocument.Create);
-        routes.MapDelete("/groups/{name}", DropAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
-            .Documented(GroupsDocument.Drop);
+        routes.MapDelete("/groups/{name}", DropAsync).Produces(StatusCodes.Status204NoContent).Documented(GroupsDocument.Drop);
     }
 
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)

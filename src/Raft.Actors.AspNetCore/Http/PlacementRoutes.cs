@@ -26,12 +26,10 @@ internal sealed class PlacementRoutes(Func<RaftGroups> groups)
         routes.MapGet("/placement/recovery", PlanRecoveryAsync).Produces<RecoveryAnswer>()
             .Documented(PlacementDocument.PlanRecovery);
         if (!allowChanges) return;
-        routes.MapPost("/placement/recovery/{plan}", RecoverAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
+        routes.MapPost("/placement/recovery/{plan}", RecoverAsync).Produces(StatusCodes.Status204NoContent)
             .Documented(PlacementDocument.Recover);
-        routes.MapPut(Drained, DrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
-            .Documented(PlacementDocument.Drain);
-        routes.MapDelete(Drained, UndrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
-            .Documented(PlacementDocument.Undrain);
+        routes.MapPut(Drained, DrainAsync).Produces(StatusCodes.Status204NoContent).Documented(PlacementDocument.Drain);
+        routes.MapDelete(Drained, UndrainAsync).Produces(StatusCodes.Status204NoContent).Documented(PlacementDocument.Undrain);
     }
 
     private async Task<IResult> StatusAsync(CancellationToken cancellationToken) =>

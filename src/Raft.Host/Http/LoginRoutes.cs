@@ -13,7 +13,7 @@ internal sealed class LoginRoutes(Logins logins, TokenCache tokens, AuditTrail a
     {
         routes.MapPost("/login-links", CreateLink).Produces<LoginLinkAnswer>().Documented(LoginDocument.CreateLink);
         routes.MapPost("/session", OpenAsync).Produces<SessionAnswer>().Documented(LoginDocument.Open);
-        routes.MapDelete("/session", End).Answers(StatusCodes.Status204NoContent, typeof(void)).Documented(LoginDocument.End);
+        routes.MapDelete("/session", End).Produces(StatusCodes.Status204NoContent).Documented(LoginDocument.End);
     }
 
     /// <summary>A link or a session ends with the token that it stands for.</summary>
