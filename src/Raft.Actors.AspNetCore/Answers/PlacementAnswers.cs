@@ -43,7 +43,7 @@ internal sealed record PlacedProcessAnswer(
 
     public static PlacedProcessAnswer Of(ProcessStatus process) => new(
         process.Node.Value,
-        NameOf(process.State),
+        process.State.ToString().ToLowerInvariant(),
         process.Zone,
         process.Machine,
         process.IsSystemVoter,
@@ -54,16 +54,6 @@ internal sealed record PlacedProcessAnswer(
         process.MemoryBytes,
         Math.Round(process.BusyProcessors, 2),
         process.WhyFull);
-
-    private static string NameOf(ProcessState state) => state switch
-    {
-        ProcessState.Up => Up,
-        ProcessState.Silent => Silent,
-        ProcessState.Dead => Dead,
-        ProcessState.Draining => Draining,
-        ProcessState.Drained => Drained,
-        _ => throw new ArgumentOutOfRangeException(nameof(state), state, null),
-    };
 }
 
 /// <summary>A placed group.</summary>
