@@ -29,17 +29,17 @@ namespace Raft.Simulation.Checks;
 /// <param name="UndecidedCommands">The commands that its state machine has yet to decide.</param>
 /// <param name="AwaitsCommit">Whether its next batch waits until the one before is committed.</param>
 internal sealed record NodeState(
-    int Incarnation,
-    bool IsRunning,
-    RaftRole Role,
-    Term Term,
-    NodeId? VotedFor,
-    NodeId? Leader,
-    LogIndex CommitIndex,
-    LogIndex LastApplied,
-    LogIndex DurableIndex,
-    LogIndex LastIndex,
-    Term LastTerm,
+    int Incarnation = 0,
+    bool IsRunning = false,
+    RaftRole Role = default,
+    Term Term = default,
+    NodeId? VotedFor = null,
+    NodeId? Leader = null,
+    LogIndex CommitIndex = default,
+    LogIndex LastApplied = default,
+    LogIndex DurableIndex = default,
+    LogIndex LastIndex = default,
+    Term LastTerm = default,
     LogIndex SnapshotIndex = default,
     LogIndex StartIndex = default,
     int PendingProposals = 0,
@@ -52,18 +52,7 @@ internal sealed record NodeState(
     bool AwaitsCommit = false)
 {
     /// <summary>The state of a node that has never run.</summary>
-    public static readonly NodeState Initial = new(
-        Incarnation: 0,
-        IsRunning: false,
-        default,
-        default,
-        VotedFor: null,
-        Leader: null,
-        default,
-        default,
-        default,
-        default,
-        default);
+    public static readonly NodeState Initial = new();
 
     /// <summary>Returns the state of a running node; <paramref name="before"/> itself if nothing has changed.</summary>
     public static NodeState Of(RaftNode node, int incarnation, NodeState before) => before.IsOf(node, incarnation)
