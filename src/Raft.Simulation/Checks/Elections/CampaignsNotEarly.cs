@@ -30,7 +30,7 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
         if (Campaigns.IsCampaign(change) && !Campaigns.IsAsked(waiting.TimeoutsNow, change.After)
             && !(cluster.Settings.IsPreVoteOn && cluster.MembersOf(change.Node) is { IsChanged: false, Voters.Count: 1 }))
             Compare(cluster, change.Node, waiting, $"it became candidate of term {change.After.Term}");
-        if (IsReset(change)) (waiting.Since, waiting.Why) = (cluster.Now, Reason(change));
+        if (WhyReset(change) is { } why) (waiting.Since, waiting.Why) = (cluster.Now, why);
     }
 
     /// <inheritdoc/>
@@ -70,13 +70,14 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
         }
     }
 
-    private static bool IsReset(NodeChange change)
+    private static string? WhyReset(NodeChange change)
     {
-        var (before, after) = (change.Before, change.After);
-        if (!change.IsSameIncarnation) return true;
-        if (Campaigns.IsCampaign(change)) return true;
-        return after.Role == RaftRole.Follower
-            && (before.Role == RaftRole.Leader || EndedCandidacy(change) || HeardLeader(change) || Voted(change));
+        if (!change.IsSameIncarnation) return "started";
+        if (Campaigns.IsCampaign(change)) return "campaigned";
+        if (change.After.Role != RaftRole.Follower) return null;
+        var contact = HeardLeader(change) ? "heard the leader" : Voted(change) ? "voted" : null;
+        if (change.Before.Role == RaftRole.Follower) return contact;
+        return change.Before.Role == RaftRole.Leader || EndedCandidacy(change) || contact is not null ? "became follower" : null;
     }
 
     /// <summary>A node that starts a pre-vote is a follower of the same term whose timeout has passed.</summary>
@@ -99,13 +100,6 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
     private static bool Voted(NodeChange change) =>
         change.After.VotedFor is { } candidate && candidate != change.Node.Id
         && (change.Before.VotedFor != candidate || change.Before.Term != change.After.Term);
-
-    private static string Reason(NodeChange change) =>
-        !change.IsSameIncarnation ? "started"
-        : Campaigns.IsCampaign(change) ? "campaigned"
-        : change.Before.Role != RaftRole.Follower ? "became follower"
-        : HeardLeader(change) ? "heard the leader"
-        : "voted";
 
     private void Compare(ClusterView cluster, NodeView node, Waiting waiting, string what)
     {
