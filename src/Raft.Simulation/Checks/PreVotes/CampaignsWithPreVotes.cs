@@ -15,7 +15,7 @@ internal sealed class CampaignsWithPreVotes() : Check("campaigns with pre-votes"
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
         var memory = _memories[sender];
-        if (rpc is RequestPreVote request) memory.Attempts.TryAdd(request.Attempt, new Attempt(request.Term));
+        if (rpc is RequestPreVote request) memory.Attempts.TryAdd(request.Attempt, (request.Term, []));
         if (rpc is TimeoutNow) memory.TimeoutsNow.Add(rpc.Term);
         if (rpc is not RequestVote { IsTransfer: true }) return;
         Examine();
@@ -73,13 +73,6 @@ internal sealed class CampaignsWithPreVotes() : Check("campaigns with pre-votes"
     {
         public HashSet<Term> TimeoutsNow { get; } = [];
 
-        public Dictionary<long, Attempt> Attempts { get; } = [];
-    }
-
-    private sealed class Attempt(Term term)
-    {
-        public Term Term { get; } = term;
-
-        public HashSet<NodeId> Granted { get; } = [];
+        public Dictionary<long, (Term Term, HashSet<NodeId> Granted)> Attempts { get; } = [];
     }
 }
