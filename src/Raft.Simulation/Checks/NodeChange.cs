@@ -13,4 +13,7 @@ internal sealed record NodeChange(NodeView Node, NodeState Before, LogIndex? Fir
 
     /// <summary>Whether the node was running before, in the same incarnation.</summary>
     public bool IsSameIncarnation => Before.IsRunning && Before.Incarnation == After.Incarnation;
+
+    /// <summary>Whether the node led its present term before the step, in the same incarnation.</summary>
+    public bool LedThisTerm => IsSameIncarnation && Before.Role == RaftRole.Leader && Before.Term == After.Term;
 }

@@ -12,8 +12,8 @@ internal sealed class CommitsInOwnTerm() : Check("commits in own term", "Raft §
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         var (before, after) = (change.Before, change.After);
-        if (after.CommitIndex <= before.CommitIndex || !after.IsRunning || !change.IsSameIncarnation) return;
-        if (before.Role != RaftRole.Leader || after.Role != RaftRole.Leader || before.Term != after.Term) return;
+        if (after.CommitIndex <= before.CommitIndex || !after.IsRunning) return;
+        if (after.Role != RaftRole.Leader || !change.LedThisTerm) return;
         Examine();
         if (change.Node.Log.TermAt(after.CommitIndex) is { } term && term != after.Term)
             throw Violated(

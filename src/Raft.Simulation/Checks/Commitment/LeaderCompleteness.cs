@@ -13,12 +13,11 @@ internal sealed class LeaderCompleteness() : Check("leader completeness", "Raft 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
-        var (before, after) = (change.Before, change.After);
+        var after = change.After;
         if (!after.IsRunning) return;
         var known = _committed.Last;
         if (_committed.Observe(change)) CompareLeaders(cluster, known.Next());
-        if (after.Role != RaftRole.Leader) return;
-        if (change.IsSameIncarnation && before.Role == RaftRole.Leader && before.Term == after.Term) return;
+        if (after.Role != RaftRole.Leader || change.LedThisTerm) return;
         Compare(change.Node, new LogIndex(1));
     }
 

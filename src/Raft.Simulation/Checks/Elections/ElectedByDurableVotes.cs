@@ -19,9 +19,8 @@ internal sealed class ElectedByDurableVotes() : Check("elected by durable votes"
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
-        var (before, after) = (change.Before, change.After);
-        if (after is not { IsRunning: true, Role: RaftRole.Leader }) return;
-        if (change.IsSameIncarnation && before.Role == RaftRole.Leader && before.Term == after.Term) return;
+        var after = change.After;
+        if (after is not { IsRunning: true, Role: RaftRole.Leader } || change.LedThisTerm) return;
         Examine();
         var votes = Agreement.Of(
             cluster.MembersOf(change.Node),

@@ -33,13 +33,11 @@ internal sealed class LeadersStay() : Check("leaders stay", "dissertation §4.2.
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
-        var (before, after) = (change.Before, change.After);
+        var after = change.After;
         if (!after.IsRunning) return;
         var memory = _memories[change.Node];
         if (after.Term > memory.HeardTerm) memory.HeardUntil = TimeSpan.Zero;
-        if (after.Role == RaftRole.Leader
-            && (before.Role != RaftRole.Leader || before.Term != after.Term || !change.IsSameIncarnation))
-            memory.LeadsSince = cluster.Now;
+        if (after.Role == RaftRole.Leader && !change.LedThisTerm) memory.LeadsSince = cluster.Now;
         if (cluster.Settings.IsPreVoteOn && Campaigns.IsCampaign(change)) Compare(cluster, change.Node, memory);
     }
 

@@ -47,8 +47,7 @@ internal sealed class NamedJournalsCount() : Check("named journals count", "docs
         var (before, after) = (change.Before, change.After);
         if (change.FirstChanged is { } first) _heard[change.Node].Read(change.Node.Log, first);
         if (after is not { IsRunning: true, Role: RaftRole.Leader }) return;
-        var isElected = !change.IsSameIncarnation || before.Role != RaftRole.Leader || before.Term != after.Term;
-        if (isElected) CompareVotes(cluster, change.Node);
+        if (!change.LedThisTerm) CompareVotes(cluster, change.Node);
         else if (after.CommitIndex > before.CommitIndex) CompareMatches(cluster, change);
     }
 

@@ -9,8 +9,8 @@ internal sealed class LeaderAppendOnly() : Check("leader append-only", "Raft §5
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         var (before, after) = (change.Before, change.After);
-        if (change.FirstChanged is not { } changed || !after.IsRunning || !change.IsSameIncarnation) return;
-        if (before.Role != RaftRole.Leader || after.Role != RaftRole.Leader || before.Term != after.Term) return;
+        if (change.FirstChanged is not { } changed || !after.IsRunning) return;
+        if (after.Role != RaftRole.Leader || !change.LedThisTerm) return;
         Examine();
         if (changed <= before.LastIndex || after.LastIndex < before.LastIndex)
             throw Violated(
