@@ -101,16 +101,6 @@ internal sealed record HandledCommandAnswer(
         command.Index.Value,
         command.Age.TotalSeconds,
         command.Message,
-        command.Sender switch
-        {
-            CommandSender.Actor => "actor",
-            CommandSender.Reminder => "reminder",
-            _ => "caller",
-        },
-        command.Outcome switch
-        {
-            CommandOutcome.Refused => "refused",
-            CommandOutcome.Failed => "failed",
-            _ => "done",
-        });
+        command.Sender.ToString().ToLowerInvariant(),
+        command.Outcome.ToString().ToLowerInvariant());
 }
