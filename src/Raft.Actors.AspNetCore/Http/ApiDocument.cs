@@ -151,12 +151,9 @@ internal static class ApiDocument
     }
 
     private static JsonNode? ExampleOf(RouteDocument document, int status) =>
-        document.ProblemExamples.GetValueOrDefault(status) is { } own ? ExampleOf(own, status)
-        : ProblemExample.Usual.TryGetValue(status, out var usual) ? ExampleOf(usual, status)
-        : null;
-
-    private static JsonNode? ExampleOf(ProblemExample problem, int status) => JsonSerializer.SerializeToNode(
-        new ProblemDetails { Status = status, Title = problem.Title, Detail = problem.Detail }, JsonSerializerOptions.Web);
+        (document.ProblemExamples.GetValueOrDefault(status) ?? ProblemExample.Usual.GetValueOrDefault(status)) is { } one
+            ? JsonSerializer.SerializeToNode(KnownProblems.Problem(status, one.Title, one.Detail), JsonSerializerOptions.Web)
+            : null;
 
     private static bool IsGood(int code) => code is >= StatusCodes.Status200OK and < StatusCodes.Status300MultipleChoices;
 
