@@ -82,12 +82,12 @@ internal static class SnapshotFormat
     {
         Key = key.Key.Value,
         UsedAt = ToMilliseconds(key.UsedAt),
-        Command = UnsafeByteOperations.UnsafeWrap(key.Command.Value.ToBytes()),
+        Command = UnsafeByteOperations.UnsafeWrap(key.Command.ToBytes()),
         Reply = ToProto(key.Reply),
     };
 
     private static KeyState FromProto(UsedKey p) => new(
-        new IdempotencyKey(p.Key), ToTime(p.UsedAt), CommandHash.FromBytes(p.Command.Span), FromProto(p.Reply));
+        new IdempotencyKey(p.Key), ToTime(p.UsedAt), Digest.ReadRequired(p.Command.Span), FromProto(p.Reply));
 
     private static PendingEffect ToProto(Effect effect) => new()
     {

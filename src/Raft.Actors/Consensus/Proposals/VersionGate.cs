@@ -4,7 +4,6 @@ using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
-using Raft.Actors.Sessions;
 using Raft.Actors.State;
 using Raft.Actors.Transfers;
 
@@ -95,7 +94,7 @@ internal sealed class VersionGate(
 
         // A repetition is recognised by the bytes that its client sends.
         var origin = proposal.Origin is KeyedCommand keyed
-            ? keyed with { Decided = CommandHash.Of(proposal.Command.Span).Value }
+            ? keyed with { Decided = Digest.Of(proposal.Command.Span) }
             : proposal.Origin;
         return proposal with { Command = _versions!.Mark(proposal.Command, wish.Version), Origin = origin };
     }

@@ -60,7 +60,7 @@ internal sealed class LeaderReads(
         if (refusal is RequestRefused || proposal.Origin is not { } origin) return false;
         if (origin is SessionCommand && !proposal.IsRepeated) return false;
         if (2L * (_refusals.Count + _reads.Count + machine.Unanswered) >= node.Settings.MaxPendingReads) return false;
-        var command = new RefusedCommand(origin, CommandHash.Of(proposal.Command.Span), refusal);
+        var command = new RefusedCommand(origin, Digest.Of(proposal.Command.Span), refusal);
         _refusals.Add(node.Sender, command, uncommitted);
         return true;
     }

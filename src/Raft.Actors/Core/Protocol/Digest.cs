@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 
 namespace Raft.Actors.Protocol;
 
@@ -9,13 +10,21 @@ internal readonly record struct Digest(UInt128 High, UInt128 Low)
 {
     public const int Bytes = 32;
 
-    /// <exception cref="FormatException">These are neither 32 bytes nor none.</exception>
-    public static Digest Read(ReadOnlySpan<byte> bytes) => bytes.Length switch
+    /// <summary>Hashes a command of any size. A client can't construct two commands with the same hash.</summary>
+    public static Digest Of(ReadOnlySpan<byte> command)
     {
-        0 => default,
-        Bytes => new(BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes[(Bytes / 2)..])),
-        _ => throw new FormatException($"A hash has {bytes.Length} bytes, not {Bytes}."),
-    };
+        Span<byte> hash = stackalloc byte[Bytes];
+        SHA256.HashData(command, hash);
+        return ReadRequired(hash);
+    }
+
+    /// <exception cref="FormatException">These are neither 32 bytes nor none.</exception>
+    public static Digest Read(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? default : ReadRequired(bytes);
+
+    /// <exception cref="FormatException">These are not 32 bytes.</exception>
+    public static Digest ReadRequired(ReadOnlySpan<byte> bytes) => bytes.Length == Bytes
+        ? new Digest(BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes[(Bytes / 2)..]))
+        : throw new FormatException($"A hash has {bytes.Length} bytes, not {Bytes}.");
 
     public void Write(Span<byte> bytes)
     {

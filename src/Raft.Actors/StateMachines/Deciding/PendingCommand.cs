@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Actors.Sessions;
 
 namespace Raft.Actors.Deciding;
 
@@ -13,8 +12,8 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
     public CommandOrigin? Origin => accepted.Proposal.Origin;
 
     /// <summary>Stands for the bytes of a command with a key; default for others.</summary>
-    public CommandHash Hash { get; } =
-        accepted.Proposal.Origin is KeyedCommand ? CommandHash.Of(accepted.Proposal.Command.Span) : default;
+    public Digest Hash { get; } =
+        accepted.Proposal.Origin is KeyedCommand ? Digest.Of(accepted.Proposal.Command.Span) : default;
 
     /// <summary>The attempts with the same origin that arrived while this one was pending; null if there is none.</summary>
     public List<PendingCommand>? Joined { get; set; }
@@ -32,7 +31,7 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
     public string? Identity => Origin switch
     {
         SessionCommand origin => $"{term.Group}/{term.Cluster}/{origin.Session}/{origin.Sequence}",
-        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.Value.ToBytes())[..HashDigits]}/{origin.Key}",
+        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.ToBytes())[..HashDigits]}/{origin.Key}",
         _ => null,
     };
 
@@ -51,7 +50,7 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
 
     /// <inheritdoc/>
     public void Append(ReadOnlyMemory<byte> decision) => term.Append(
-        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash.Value } : Origin);
+        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash } : Origin);
 
     /// <inheritdoc/>
     public void Pass() => term.Pass(this);

@@ -104,7 +104,7 @@ internal sealed class SessionTable
     /// <summary>Returns the reply that a command would get without being applied; null if it is new. Changes nothing.</summary>
     /// <param name="origin">Identifies the command.</param>
     /// <param name="command">Stands for the bytes of a command with a key.</param>
-    public ClientReply? Foresee(CommandOrigin origin, CommandHash command)
+    public ClientReply? Foresee(CommandOrigin origin, Digest command)
     {
         if (origin is not SessionCommand sent) return ReplyTo(((KeyedCommand)origin).Key, command);
         if (!_sessions.TryGet(sent.Session, out var session)) return new SessionExpired(RequestId: 0);
@@ -256,7 +256,7 @@ internal sealed class SessionTable
     private ClientReply Apply(LogEntry entry, KeyedCommand keyed)
     {
         var key = keyed.Key;
-        var hash = keyed.Decided is { } decided ? CommandHash.From(decided) : CommandHash.Of(entry.Command.Span);
+        var hash = keyed.Decided ?? Digest.Of(entry.Command.Span);
         if (ReplyTo(key, hash) is { } first) return first;
 
         _keys.TrimTo(_limits.MaxSessions - 1, OldEnough);
@@ -269,7 +269,7 @@ internal sealed class SessionTable
         return reply.Reply;
     }
 
-    private ClientReply? ReplyTo(IdempotencyKey key, CommandHash command) =>
+    private ClientReply? ReplyTo(IdempotencyKey key, Digest command) =>
         !_keys.TryGet(key, out var first) ? null
         : first.Command == command ? first.Reply.Reply
         : new RequestRefused(
@@ -278,9 +278,9 @@ internal sealed class SessionTable
             + "use a new key only for a new request.")
         { Code = RefusalCodes.KeyIsUsed };
 
-    private sealed class KeyedReply(CommandHash command)
+    private sealed class KeyedReply(Digest command)
     {
-        public CommandHash Command { get; } = command;
+        public Digest Command { get; } = command;
 
         public StoredReply Reply { get; set; }
 

@@ -9,5 +9,5 @@ namespace Raft.Actors.Sessions;
 /// <param name="Origin">Identifies the command.</param>
 /// <param name="Command">Stands for the command's bytes.</param>
 /// <param name="Refusal">The answer if no attempt was applied.</param>
-internal sealed record RefusedCommand(CommandOrigin Origin, CommandHash Command, ClientReply Refusal)
+internal sealed record RefusedCommand(CommandOrigin Origin, Digest Command, ClientReply Refusal)
     : Query(Refusal.RequestId, Payload: default);

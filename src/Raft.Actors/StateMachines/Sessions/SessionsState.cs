@@ -42,4 +42,4 @@ internal sealed record SessionState(
 /// <param name="UsedAt">The log time of its use.</param>
 /// <param name="Command">The hash of the command that used it.</param>
 /// <param name="Reply">The reply to that command.</param>
-internal sealed record KeyState(IdempotencyKey Key, TimeSpan UsedAt, CommandHash Command, StoredReply Reply);
+internal sealed record KeyState(IdempotencyKey Key, TimeSpan UsedAt, Digest Command, StoredReply Reply);
