@@ -51,6 +51,7 @@ internal sealed class Leadership
         Gate.Share();
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
+        _leaderTasks?.OnElected();
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate);
         Changes =
             new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector, machine.Features, handlers.Growth);

@@ -8,23 +8,18 @@ namespace Raft.Actors.Proposals;
 /// <summary>
 /// Tells a state machine with leader tasks that its node leads, and queues the commands that these make for the log.
 /// </summary>
-internal sealed class LeaderTaskEntries
+/// <param name="node">The node.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="queue">Its proposals.</param>
+/// <param name="machine">Its state machine.</param>
+/// <param name="wake">Wakes a hibernating group for one entry.</param>
+internal sealed class LeaderTaskEntries(
+    NodeContext node, LeaderState leader, ProposalQueue queue, StateMachineLink machine, Action wake)
 {
-    private readonly NodeContext _node;
-    private readonly LeaderState _leader;
-    private readonly ProposalQueue _queue;
-    private readonly StateMachineLink _machine;
-    private readonly Action _wake;
     private readonly Queue<ReadOnlyMemory<byte>> _waiting = new();
 
-    /// <param name="node">The node.</param>
-    /// <param name="leader">The leader.</param>
-    /// <param name="queue">Its proposals.</param>
-    /// <param name="machine">Its state machine.</param>
-    /// <param name="wake">Wakes a hibernating group for one entry.</param>
-    public LeaderTaskEntries(NodeContext node, LeaderState leader, ProposalQueue queue, StateMachineLink machine, Action wake)
+    public void OnElected()
     {
-        (_node, _leader, _queue, _machine, _wake) = (node, leader, queue, machine, wake);
         var now = node.Now;
         machine.TellAdapter(new BeginLeaderTasks(leader.Term, leader.Clock.At(now), now));
     }
@@ -32,7 +27,7 @@ internal sealed class LeaderTaskEntries
     /// <summary>A command of an earlier term ignores what other leaders have promised since (etcd-io/etcd#15247).</summary>
     public void OnAppend(AppendLeaderCommand task)
     {
-        if (task.Term != _leader.Term) return;
+        if (task.Term != leader.Term) return;
         _waiting.Enqueue(task.Command);
         Continue();
     }
@@ -41,13 +36,13 @@ internal sealed class LeaderTaskEntries
     public void Continue()
     {
         if (_waiting.Count == 0) return;
-        _wake();
-        if (_machine.HasDiverged || (_node.Settings.WhyReadOnly() is not null && !_node.Settings.IsOnReserve())) return;
-        while (_waiting.TryDequeue(out var command)) _queue.EnqueueOwn(command);
+        wake();
+        if (machine.HasDiverged || (node.Settings.WhyReadOnly() is not null && !node.Settings.IsOnReserve())) return;
+        while (_waiting.TryDequeue(out var command)) queue.EnqueueOwn(command);
     }
 
     public void OnSteppedDown(Leaving leaving)
     {
-        if (leaving == Leaving.Role) _machine.TellAdapter(EndLeaderTasks.Instance);
+        if (leaving == Leaving.Role) machine.TellAdapter(EndLeaderTasks.Instance);
     }
 }
