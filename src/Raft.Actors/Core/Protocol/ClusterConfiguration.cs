@@ -4,7 +4,13 @@ namespace Raft.Actors.Protocol;
 /// The members of a cluster at some entry of its log (Raft §6). While the voters change, the old and the new ones decide
 /// together: every decision needs a majority of each. Learners receive the log and count for nothing. Immutable.
 /// </summary>
-internal sealed class ClusterConfiguration
+/// <param name="voters">The voters.</param>
+/// <param name="outgoing">The old voters while they still decide; otherwise empty.</param>
+/// <param name="learners">The members without a vote.</param>
+internal sealed class ClusterConfiguration(
+    IReadOnlyList<ConfiguredMember> voters,
+    IReadOnlyList<ConfiguredMember> outgoing,
+    IReadOnlyList<ConfiguredMember> learners)
 {
     /// <summary>The maximum number of members, a multiple of the size of any cluster.</summary>
     public const int MaxMembers = 32;
@@ -12,37 +18,22 @@ internal sealed class ClusterConfiguration
     /// <summary>The same with placement, where each process is a member of the system group.</summary>
     public const int MaxPlacedMembers = 128;
 
-    private readonly ConfiguredMember[] _all;
-
-    /// <param name="voters">The voters.</param>
-    /// <param name="outgoing">The old voters while they still decide; otherwise empty.</param>
-    /// <param name="learners">The members without a vote.</param>
-    public ClusterConfiguration(
-        IReadOnlyList<ConfiguredMember> voters,
-        IReadOnlyList<ConfiguredMember> outgoing,
-        IReadOnlyList<ConfiguredMember> learners)
-    {
-        (Voters, Outgoing, Learners) = (voters, outgoing, learners);
-        VoterIds = [.. voters.Select(v => v.Node)];
-        OutgoingIds = [.. outgoing.Select(v => v.Node)];
-        _all = [.. voters.Concat(outgoing).Concat(learners).DistinctBy(m => m.Node)];
-        Candidate = learners.FirstOrDefault(l => l.WillVote);
-    }
+    private readonly ConfiguredMember[] _all = [.. voters.Concat(outgoing).Concat(learners).DistinctBy(m => m.Node)];
 
     /// <summary>The voters.</summary>
-    public IReadOnlyList<ConfiguredMember> Voters { get; }
+    public IReadOnlyList<ConfiguredMember> Voters { get; } = voters;
 
     /// <summary>The old voters while they still decide, too; otherwise empty.</summary>
-    public IReadOnlyList<ConfiguredMember> Outgoing { get; }
+    public IReadOnlyList<ConfiguredMember> Outgoing { get; } = outgoing;
 
     /// <summary>The members without a vote.</summary>
-    public IReadOnlyList<ConfiguredMember> Learners { get; }
+    public IReadOnlyList<ConfiguredMember> Learners { get; } = learners;
 
     /// <summary>The names of <see cref="Voters"/>.</summary>
-    public NodeId[] VoterIds { get; }
+    public NodeId[] VoterIds { get; } = [.. voters.Select(v => v.Node)];
 
     /// <summary>The names of <see cref="Outgoing"/>.</summary>
-    public NodeId[] OutgoingIds { get; }
+    public NodeId[] OutgoingIds { get; } = [.. outgoing.Select(v => v.Node)];
 
     /// <summary>
     /// Whether an entry of the log has changed the members since the cluster was formed. Older versions can't read such an entry.
@@ -61,7 +52,7 @@ internal sealed class ClusterConfiguration
     public IReadOnlyList<NodeId> Removed { get; init; } = [];
 
     /// <summary>The first learner that gets a vote once it has caught up, or null. After a recovery there are several.</summary>
-    public ConfiguredMember? Candidate { get; }
+    public ConfiguredMember? Candidate { get; } = learners.FirstOrDefault(l => l.WillVote);
 
     /// <summary>Whether a change is under way, which the leader continues.</summary>
     public bool IsChanging => IsJoint || Candidate is not null;
