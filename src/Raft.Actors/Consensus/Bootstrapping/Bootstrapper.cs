@@ -202,8 +202,6 @@ internal sealed class Bootstrapper(
         if (negotiation.IsComplete) CompletePlan();
     }
 
-    private UntypedReceive CompletePlan() => CompleteBootstrap(_negotiation!.Plan!.Cluster, _negotiation.Plan.Participants);
-
     private void TellDropped(BootstrapPlan plan) => send.WhenDurable(node.Sender, new BootstrapDropped(plan.Cluster));
 
     private void OnDropped(ClusterId cluster)
@@ -289,8 +287,9 @@ internal sealed class Bootstrapper(
     /// sent before the event is on disk, because a receiver takes an RPC as proof that the cluster exists.
     /// </summary>
     /// <returns>The follower's behaviour.</returns>
-    private UntypedReceive CompleteBootstrap(ClusterId cluster, IReadOnlyList<Incarnation> participants)
+    private UntypedReceive CompletePlan()
     {
+        var (cluster, participants) = _negotiation!.Plan!;
         EndNegotiation();
         node.Logger.Info("{Node} bootstraps cluster {Cluster} of {Members}", node.Id, cluster, string.Join(", ", participants));
         state.Members.Form(cluster, ClusterConfiguration.First(participants.Select(p => p.Node), participants));
