@@ -15,7 +15,7 @@ internal sealed class Session
     public Session(SessionState state)
     {
         Acknowledged = state.Acknowledged;
-        foreach (var (sequence, reply) in state.Replies) Add(sequence, reply);
+        foreach (var (sequence, reply) in state.Replies) Keep(sequence, reply);
     }
 
     /// <summary>Replies up to this sequence are dropped.</summary>
@@ -31,7 +31,11 @@ internal sealed class Session
 
     public ClientReply? ReplyTo(long sequence) => _replies.TryGetValue(sequence, out var stored) ? stored.Reply : null;
 
-    public void Keep(long sequence, StoredReply reply) => Add(sequence, reply);
+    public void Keep(long sequence, StoredReply reply)
+    {
+        _replies.Add(sequence, reply);
+        Bytes += reply.Bytes;
+    }
 
     /// <summary>Drops the replies up to this sequence. A late, older acknowledgement has no effect.</summary>
     public void Acknowledge(long sequence)
@@ -64,12 +68,6 @@ internal sealed class Session
             Bytes -= stored.Bytes;
             _replies[sequence] = stored.Dropped();
         }
-    }
-
-    private void Add(long sequence, StoredReply reply)
-    {
-        _replies.Add(sequence, reply);
-        Bytes += reply.Bytes;
     }
 
     private void Remove(long sequence)
