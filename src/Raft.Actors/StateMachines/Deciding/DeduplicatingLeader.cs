@@ -128,14 +128,9 @@ internal sealed class DeduplicatingLeader(
         if (!_hasEnded) Add(command: null, entry, origin: null, isDecision: true);
     }
 
-    public void Append(PendingCommand command, ReadOnlyMemory<byte> decision, CommandOrigin? origin)
+    public void Append(PendingCommand command, ReadOnlyMemory<byte> entry, CommandOrigin? origin, bool isDecision)
     {
-        if (TrySettle(command)) Add(command, decision, origin, isDecision: true);
-    }
-
-    public void Pass(PendingCommand command)
-    {
-        if (TrySettle(command)) Add(command, command.Command, command.Origin, isDecision: false);
+        if (TrySettle(command)) Add(command, entry, origin, isDecision);
     }
 
     public void Decline(PendingCommand command, ClientReply reply)

@@ -50,10 +50,10 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
 
     /// <inheritdoc/>
     public void Append(ReadOnlyMemory<byte> decision) => term.Append(
-        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash } : Origin);
+        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash } : Origin, isDecision: true);
 
     /// <inheritdoc/>
-    public void Pass() => term.Pass(this);
+    public void Pass() => term.Append(this, Command, Origin, isDecision: false);
 
     /// <inheritdoc/>
     public void Overload() => term.Decline(this, new Overloaded(RequestId: 0));
