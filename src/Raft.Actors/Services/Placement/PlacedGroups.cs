@@ -37,7 +37,7 @@ internal sealed class PlacedGroups
         foreach (var entry in program.Groups) Nodes.Announce(entry);
         runtime.Start();
         if (!IsPlanned) return;
-        Operations = new RaftPlacement(Context, process);
+        Operations = new RaftPlacement(Context);
         if (settings.DrainOnStop == TimeSpan.Zero) return;
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(DrainPhase, DrainPhase, async () =>

@@ -19,9 +19,8 @@ namespace Raft.Actors.Placement;
 public sealed class RaftPlacement
 {
     private readonly PlannerContext _context;
-    private readonly IRecoveringProcess _process;
 
-    internal RaftPlacement(PlannerContext context, IRecoveringProcess process) => (_context, _process) = (context, process);
+    internal RaftPlacement(PlannerContext context) => _context = context;
 
     /// <summary>Asks all processes what they hold. It waits about a second for one that is silent, and changes nothing.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -106,7 +105,7 @@ public sealed class RaftPlacement
     {
         ArgumentNullException.ThrowIfNull(lost);
         var (choices, withoutReplica) =
-            await new GroupRecovery(_context, _process, lost).PlanAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            await new GroupRecovery(_context, lost).PlanAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         return new RecoveryPlan([.. lost], choices, withoutReplica);
     }
 
@@ -125,7 +124,7 @@ public sealed class RaftPlacement
         ArgumentNullException.ThrowIfNull(plan);
         var floor = new HistoryFloor(plan.IndexFloor, plan.TermFloor);
         if (floor.Problem is { } problem) throw new ArgumentException(problem, nameof(plan));
-        return new GroupRecovery(_context, _process, plan.Lost) { Floor = floor }
+        return new GroupRecovery(_context, plan.Lost) { Floor = floor }
             .RunAsync([.. plan.Groups.Select(group => group.Choice)], cancellationToken);
     }
 

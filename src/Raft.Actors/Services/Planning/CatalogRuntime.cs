@@ -46,7 +46,7 @@ internal sealed class CatalogRuntime
 
         // A report tells the planner that a process has placement on.
         if (!Context.Settings.IsPlacementOn) return;
-        var recovery = new SystemGroupRecovery(Context, _process);
+        var recovery = new SystemGroupRecovery(Context);
         _process.Serve(new ProcessReporter(_process, Context.Settings, _reconciler), recovery);
         _process.Run(recovery.RunAsync);
         _process.Run(() => _campaigns.OpenAsync(Context));
@@ -54,7 +54,7 @@ internal sealed class CatalogRuntime
 }
 
 /// <summary>What <see cref="CatalogRuntime"/> needs of its process.</summary>
-internal interface ICatalogEnvironment : IPlacedProcess, IRecoveringProcess
+internal interface ICatalogEnvironment : IPlacedProcess
 {
     /// <summary>Runs work in the background, until it or the process ends.</summary>
     void Run(Func<Task> work);

@@ -10,9 +10,8 @@ namespace Raft.Actors.Planning;
 /// processes do the work, so it can be repeated after any step (docs/design/group-recovery.md).
 /// </summary>
 /// <param name="context">The process's part of placement.</param>
-/// <param name="process">The same process.</param>
 /// <param name="lost">The processes that the operator has given up.</param>
-internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess process, IReadOnlyCollection<NodeId> lost)
+internal sealed class GroupRecovery(PlannerContext context, IReadOnlyCollection<NodeId> lost)
 {
     /// <summary>A survivor replays its journal and writes a snapshot, so it gets this many times the usual timeout.</summary>
     private const int TimeoutsToWait = 60;
@@ -157,7 +156,8 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
         var asked = choice.Entry is null ? context.Settings.NodeId : survivor.NodeId;
         for (var end = context.Process.Now + (TimeoutsToWait * timeout); ; cancellationToken.ThrowIfCancellationRequested())
         {
-            if (choice.Entry is null) process.RequestRecovery(survivor.NodeId, new(choice.Cluster, Floor.Index, Floor.Term));
+            if (choice.Entry is null)
+                context.Process.RequestRecovery(survivor.NodeId, new(choice.Cluster, Floor.Index, Floor.Term));
             var answer = await context.Process.AskNodeAsync(survivor.GroupId, asked, GetStatus.Instance, timeout)
                 .ConfigureAwait(false);
             if ((answer is NodeStatus { LeaderId: not null } status && status.ClusterId == choice.Cluster) || HasMoved(choice))

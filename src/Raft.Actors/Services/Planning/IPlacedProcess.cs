@@ -68,4 +68,13 @@ internal interface IPlacedProcess : IFollowingProcess
 
     /// <summary>Asks a process for its report; the answer is null if none came in time.</summary>
     Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout);
+
+    /// <summary>Sends a message, which may get lost, to <see cref="SystemGroupRecovery.OnRequest"/> of a process.</summary>
+    void RequestRecovery(NodeId survivor, RecoverSystemGroup request);
+
+    /// <summary>Restarts the node of the system group with a recovery, and directs its clients to the new cluster.</summary>
+    Task RecoverAsync(ClusterRecovery recovery);
+
+    /// <summary>Restarts that node with an emptied journal, and directs the process's clients to a cluster.</summary>
+    Task RejoinAsync(ClusterId cluster);
 }

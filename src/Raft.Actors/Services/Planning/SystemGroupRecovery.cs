@@ -10,8 +10,7 @@ namespace Raft.Actors.Planning;
 /// operator asks for that, or with an empty journal once that cluster has a leader (docs/design/group-recovery.md). Thread-safe.
 /// </summary>
 /// <param name="context">The process's part of placement.</param>
-/// <param name="process">The same process.</param>
-internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringProcess process)
+internal sealed class SystemGroupRecovery(PlannerContext context)
 {
     private RecoverSystemGroup? _requested;
     private ClusterRecovers? _news;
@@ -66,14 +65,14 @@ internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringPro
             foreach (var other in all.Where(other => other.NodeId != self && !IsLater(other)))
                 context.Process.Tell(other.NodeId, LostProcesses.NewsOf(leader, context.Process.Known));
             context.Log.Warning("{Node} empties its journal of the system group to join {Cluster}.", self, leader.ClusterId);
-            await process.RejoinAsync(leader.ClusterId).ConfigureAwait(false);
+            await context.Process.RejoinAsync(leader.ClusterId).ConfigureAwait(false);
         }
         else if (own is not null && requested?.Cluster is { } next && next.Supersedes(own.ClusterId) && next.IsBegunAt(self)
             && (own.Successor ?? next) == next
             && !all.Any(other => IsLater(other) || other.LeaderId is not null))
         {
             var recovery = ClusterRecovery.Online(next, own.ClusterId, new(requested.IndexFloor, requested.TermFloor));
-            await process.RecoverAsync(recovery).ConfigureAwait(false);
+            await context.Process.RecoverAsync(recovery).ConfigureAwait(false);
         }
     }
 
@@ -94,17 +93,4 @@ internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringPro
     {
         foreach (var member in LostProcesses.Parse(processes)) context.Process.Learn(member);
     }
-}
-
-/// <summary>What the recovery of the system group needs of its process, which is real or simulated.</summary>
-internal interface IRecoveringProcess
-{
-    /// <summary>Sends a message, which may get lost, to <see cref="SystemGroupRecovery.OnRequest"/> of a process.</summary>
-    void RequestRecovery(NodeId survivor, RecoverSystemGroup request);
-
-    /// <summary>Restarts the node of the system group with a recovery, and directs its clients to the new cluster.</summary>
-    Task RecoverAsync(ClusterRecovery recovery);
-
-    /// <summary>Restarts that node with an emptied journal, and directs the process's clients to a cluster.</summary>
-    Task RejoinAsync(ClusterId cluster);
 }

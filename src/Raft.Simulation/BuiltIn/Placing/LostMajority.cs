@@ -73,7 +73,7 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
 
     private static async Task RecoverAsync(CatalogProcess process, NodeId[] lost)
     {
-        var recovery = new GroupRecovery(process.Context, process, lost);
+        var recovery = new GroupRecovery(process.Context, lost);
         var (choices, _) = await recovery.PlanAsync().ConfigureAwait(false);
         await recovery.RunAsync(choices, CancellationToken.None).ConfigureAwait(false);
     }

@@ -15,7 +15,7 @@ namespace Raft.Actors.Tests.Planning;
 /// The process n1 of a service with a real catalogue, and a group on n1 to n5. Only n1 and n2 answer, at once. They vote in the
 /// system group with n3. Each loop ends at its first pause.
 /// </summary>
-internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaftClient
+internal sealed class DamagedService : IPlacedProcess, IRaftClient
 {
     public static readonly RaftSettings Settings = TestSettings.With("raft { placement = on, pre-vote = on, check-quorum = on }");
     public static readonly GroupId Group = new("g");

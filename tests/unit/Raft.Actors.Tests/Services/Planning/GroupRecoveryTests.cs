@@ -54,7 +54,7 @@ public sealed class GroupRecoveryTests : IDisposable
     public async Task A_process_that_has_not_read_the_catalogue_makes_no_plan()
     {
         var unread = new CatalogFollower(_service, Settings, _service, NoLogger.Instance, _ => { });
-        var placement = new RaftPlacement(new PlannerContext(_service, Settings, unread, NoLogger.Instance), _service);
+        var placement = new RaftPlacement(new PlannerContext(_service, Settings, unread, NoLogger.Instance));
 
         await Assert.ThrowsAsync<NoAnswerException>(() => placement.PlanRecoveryAsync([new("n3"), new("n4"), new("n5")]));
     }
@@ -114,7 +114,7 @@ public sealed class GroupRecoveryTests : IDisposable
         var later = Old.SuccessorAt(N2);
         _service.Put(Leader("n1", Old) with { GroupId = Settings.Group });
         _service.Put(Leader("n2", later) with { GroupId = Settings.Group });
-        var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync(), _service);
+        var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync());
         _service.HasEnded = false;
         await recovery.RunAsync();
         Assert.Empty(_service.Steps);
@@ -335,11 +335,11 @@ public sealed class GroupRecoveryTests : IDisposable
     }
 
     private async Task<RecoveryPlan> PlanAsync(string lost = "n3,n4,n5") =>
-        await new RaftPlacement(await _service.ReadCatalogAsync(), _service)
+        await new RaftPlacement(await _service.ReadCatalogAsync())
             .PlanRecoveryAsync([.. lost.Split(',').Select(node => new NodeId(node))]);
 
     private async Task RecoverAsync(RecoveryPlan plan) =>
-        await new RaftPlacement(await _service.ReadCatalogAsync(), _service).RecoverAsync(plan);
+        await new RaftPlacement(await _service.ReadCatalogAsync()).RecoverAsync(plan);
 
     private async Task IsRefusedAsync(string why, string lost = "n3,n4,n5") => Assert.Contains(
         why, (await Assert.ThrowsAsync<GroupRefusedException>(() => PlanAsync(lost))).Message, StringComparison.Ordinal);
@@ -353,7 +353,7 @@ public sealed class GroupRecoveryTests : IDisposable
 
     private async Task<List<string>> WatchSystemAsync(ClusterId requested)
     {
-        var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync(), _service);
+        var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync());
         recovery.OnRequest(new RecoverSystemGroup(requested, IndexFloor: 7, TermFloor: 8));
         await recovery.RunAsync();
         return _service.Steps;

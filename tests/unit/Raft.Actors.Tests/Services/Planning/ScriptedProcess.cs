@@ -129,6 +129,12 @@ internal sealed class ScriptedProcess : IPlacedProcess, IRaftClient
 
     public void Tell(NodeId process, ClusterRecovers news) => throw new NotSupportedException();
 
+    public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) => throw new NotSupportedException();
+
+    public Task RecoverAsync(ClusterRecovery recovery) => throw new NotSupportedException();
+
+    public Task RejoinAsync(ClusterId cluster) => throw new NotSupportedException();
+
     public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult(
         IsSilent && node == Settings.NodeId ? null : ReportOf(node));
 
