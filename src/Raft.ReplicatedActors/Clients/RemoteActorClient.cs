@@ -150,7 +150,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         return new KindClients(ClientOf(slot: null), ClientOf, meter);
     }
 
-    private Router RouterOf(ActorLocation layout) => new(layout.Groups, Group, _retry) { Routes = _routes };
+    private Router RouterOf(ActorLocation layout) => new(new GroupCount(layout.Groups), Group, _retry) { Routes = _routes };
 
     private string NameOf(int group) => $"{_service}-{group}";
 

@@ -12,11 +12,6 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="retry">How to wait for slots that are moving.</param>
 internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, SlotRetryOptions retry)
 {
-    public Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions retry)
-        : this(new GroupCount(groups), clientOf, retry)
-    {
-    }
-
     public SlotRoutes Routes { get; init; } = new();
 
     public GroupCount Count => count;

@@ -11,11 +11,6 @@ namespace Raft.ReplicatedActors.Slots;
 /// <param name="clientOf">Returns the client of a group.</param>
 internal sealed class MoveSteps(GroupCount count, Func<int, IRaftClient> clientOf)
 {
-    public MoveSteps(int groups, Func<int, IRaftClient> clientOf)
-        : this(new GroupCount(groups), clientOf)
-    {
-    }
-
     public GroupCount Count => count;
 
     /// <summary>The number of first groups.</summary>

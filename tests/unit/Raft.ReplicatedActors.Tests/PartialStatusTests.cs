@@ -3,6 +3,7 @@ using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Storage;
@@ -62,7 +63,7 @@ public sealed class PartialStatusTests
     public async Task A_partial_list_does_not_wait_for_slots_on_their_way_to_a_silent_group()
     {
         var retry = new SlotRetryOptions(Timeout: TimeSpan.Zero, () => TimeSpan.Zero, (_, _) => Task.CompletedTask);
-        var (router, source) = (new Router(groups: 1, _ => null!, retry), new SlotOwnership());
+        var (router, source) = (new Router(new GroupCount(1), _ => null!, retry), new SlotOwnership());
         source.OnDetached(new SlotMove { Slots = new SlotRange(5, 9).ToSpan(), Target = 1 }, ByteString.Empty, time: default);
         Task<(string, GroupSlots?)> Ask(int group, CancellationToken stop) => group == 0
             ? Task.FromResult<(string, GroupSlots?)>(("ann", source.Describe(version: 1)))

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Clusters;
@@ -45,7 +46,8 @@ internal sealed class Growth
     /// <summary>Returns the groups as a process that starts has them.</summary>
     public SimulatedPlacedSet NewSet(ActorProcess process) => _sets[process.Process] = new(process, _world, _set);
 
-    public MoveSteps StepsOf(HostProcess process) => new(_firstGroups, group => process.ClientOf(_world.Groups[group]));
+    public MoveSteps StepsOf(HostProcess process) =>
+        new(new GroupCount(_firstGroups), group => process.ClientOf(_world.Groups[group]));
 
     /// <summary>Runs work in a process.</summary>
     public void Run(HostProcess process, Func<Task> work) => process.Tasks.Post(() => _tasks.Add(work()));

@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 
@@ -9,5 +10,6 @@ internal static class Routers
     /// <summary>A request that would have to wait fails at once.</summary>
     public static SlotRetryOptions NoWait { get; } = new(TimeSpan.Zero, () => TimeSpan.Zero, (_, _) => Task.CompletedTask);
 
-    public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], NoWait);
+    public static Router Of(IReadOnlyList<IRaftClient> groups) =>
+        new(new GroupCount(groups.Count), group => groups[group], NoWait);
 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Xunit;
@@ -16,7 +17,7 @@ public sealed class SlotMoverTests
         var now = TimeSpan.Zero;
         var set = new OneGroup(() => now != TimeSpan.FromSeconds(50));
         var time = new SlotRetryOptions(TimeSpan.Zero, () => now, (pause, _) => Task.FromResult(now += pause));
-        var mover = new SlotMover(set, new MoveSteps(1, set.ClientOf), maxGroups: 8, time);
+        var mover = new SlotMover(set, StepsOf(set), maxGroups: 8, time);
 
         await Assert.ThrowsAsync<OperationCanceledException>(() => mover.RunAsync(default));
 
@@ -29,7 +30,7 @@ public sealed class SlotMoverTests
         var (now, wait) = (TimeSpan.Zero, TimeSpan.FromMinutes(30));
         var set = new OneGroup(() => false) { CountProcesses = () => now == TimeSpan.FromMinutes(20) ? 3 : 4 };
         var time = new SlotRetryOptions(TimeSpan.Zero, () => now, (pause, _) => Task.FromResult(now += pause));
-        var mover = new SlotMover(set, new MoveSteps(1, set.ClientOf), maxGroups: 8, time) { SplitAfter = wait };
+        var mover = new SlotMover(set, StepsOf(set), maxGroups: 8, time) { SplitAfter = wait };
 
         await Assert.ThrowsAsync<OperationCanceledException>(() => mover.RunAsync(default));
 
@@ -42,7 +43,7 @@ public sealed class SlotMoverTests
         var now = TimeSpan.Zero;
         var set = new OneGroup(() => true) { CountProcesses = () => 4 };
         var time = new SlotRetryOptions(TimeSpan.Zero, () => now, (pause, _) => Task.FromResult(now += pause));
-        var mover = new SlotMover(set, new MoveSteps(1, set.ClientOf), maxGroups: 8, time) { SplitAfter = TimeSpan.FromHours(1) };
+        var mover = new SlotMover(set, StepsOf(set), maxGroups: 8, time) { SplitAfter = TimeSpan.FromHours(1) };
 
         await Assert.ThrowsAsync<OperationCanceledException>(() => mover.RunAsync(default));
 
@@ -59,6 +60,8 @@ public sealed class SlotMoverTests
 
         Assert.Equal(trusts, SlotRepair.IsDone(set, group: 0, generation));
     }
+
+    private static MoveSteps StepsOf(OneGroup set) => new(new GroupCount(1), set.ClientOf);
 
     /// <summary>It ends the mover as soon as it is to grow.</summary>
     private sealed class OneGroup(Func<bool> isLopsided) : IGroupSet
