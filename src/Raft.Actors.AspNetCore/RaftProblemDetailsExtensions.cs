@@ -21,6 +21,31 @@ public static class RaftProblemDetailsExtensions
     /// <param name="services">The application's services. The application calls <c>app.UseExceptionHandler()</c>.</param>
     public static IServiceCollection AddRaftProblemDetails(this IServiceCollection services) =>
         services.AddProblemDetails().AddExceptionHandler<RaftExceptionHandler>()
-            .PostConfigure<ExceptionHandlerOptions>(ActorRefusals.AnswerWithConflict)
-            .PostConfigure<ProblemDetailsOptions>(ActorRefusals.GiveReason);
+            .PostConfigure<ExceptionHandlerOptions>(AnswerWithConflict)
+            .PostConfigure<ProblemDetailsOptions>(GiveReason);
+
+    /// <summary>
+    /// Makes the refusal of an actor a problem. It changes only the last resort of the exception handler, because an
+    /// <see cref="IExceptionHandler"/> would take refusals away from programs that answer them in their own way.
+    /// </summary>
+    private static void AnswerWithConflict(ExceptionHandlerOptions options)
+    {
+        if (options.ExceptionHandler is not null || options.ExceptionHandlingPath.HasValue) return;
+        options.StatusCodeSelector ??= static exception =>
+            exception is ActorRefusedException ? StatusCodes.Status409Conflict : StatusCodes.Status500InternalServerError;
+
+        // A refusal is not an error for the log. The second condition is the default.
+        options.SuppressDiagnosticsCallback ??= static handled => handled.Exception is ActorRefusedException
+            || handled.ExceptionHandledBy == ExceptionHandledType.ExceptionHandlerService;
+    }
+
+    private static void GiveReason(ProblemDetailsOptions options)
+    {
+        var own = options.CustomizeProblemDetails;
+        options.CustomizeProblemDetails = problem =>
+        {
+            if (problem.Exception is ActorRefusedException refused) problem.ProblemDetails.Detail ??= refused.Message;
+            own?.Invoke(problem);
+        };
+    }
 }
