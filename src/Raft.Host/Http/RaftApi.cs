@@ -6,6 +6,7 @@ using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Signing;
 using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Access;
 using Raft.Host.Api;
@@ -66,7 +67,7 @@ internal static class RaftApi
             AllowChanges = true,
             MaxWatches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable),
         }.Map(routes);
-        ProgramRoutes.Map(routes, group, options);
+        MapOperatorRoutes(routes, group, options);
         if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes, allowChanges: true);
         if (tokens is not null && logins is not null) new LoginRoutes(logins, tokens, audit, options).Map(routes);
         more?.Invoke(routes);
@@ -81,6 +82,19 @@ internal static class RaftApi
         api.MapOpenApi(options.DocumentPath);
         NodeMetrics.Map(api);
         return api;
+    }
+
+    /// <summary>Maps the routes for operators with what is the program's: its variables and its roles.</summary>
+    private static void MapOperatorRoutes(IEndpointRouteBuilder routes, IRaftGroup group, ApiOptions options)
+    {
+        var choice = new GroupChoice(() => group);
+        var keys = options.Credentials is { } credentials ? new CertificateKeys(credentials) : null;
+        new OperatorRoutes(choice, VariableNames.All).Map(routes);
+        new ReceiptRoutes(choice, _ => keys, "RAFT_SIGN_LOG")
+        {
+            Authorize = TokenGuard.AuthorizeReceipt,
+            Rule = "An entry that writes no key needs the role `admin`.",
+        }.Map(routes);
     }
 
     private static TokenCache? TokensOf(ApiOptions options, AccessClient access, Logins? logins) =>
