@@ -114,9 +114,9 @@ public sealed class ActorSimulation
     {
         ArgumentNullException.ThrowIfNull(test);
         var program = new ActorProgram(_catalogs, _services, Next: null!, _always, _atTheEnd);
-        TestRunner.Run(program, test, seed: null, groups: 1);
+        TestOnce(program, test, seed: null, groups: 1);
         for (var seed = _failovers?.First ?? 1; seed <= _failovers?.Last; seed++)
-            TestRunner.Run(program, test, seed, _options.Groups);
+            TestOnce(program, test, seed, _options.Groups);
     }
 
     /// <summary>Runs the seeds, on all cores.</summary>
@@ -133,5 +133,29 @@ public sealed class ActorSimulation
         var next = _next ?? throw new InvalidOperationException("Specify what the clients send: Calls(…).");
         var program = new ActorProgram(_catalogs, _services, next, _always, _atTheEnd);
         return _options with { Workload = () => _workload(program) };
+    }
+
+    /// <summary>Runs a test once, and adds to its failure what only the simulation knows.</summary>
+    /// <inheritdoc cref="TestRun(ActorProgram, long?, int)"/>
+    private static void TestOnce(ActorProgram program, Func<ActorTest, Task> test, long? seed, int groups)
+    {
+        // With the context of a test framework, the test would continue in the thread pool.
+        var context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        using var run = new TestRun(program, seed, groups);
+        try
+        {
+            run.Run(test);
+        }
+        catch (Exception e) when (seed is not null || run.Failures.Count > 0 || e is ViolationException)
+        {
+            var where = seed is null ? "" : $"With the failovers of seed {seed}: ";
+            var handler = run.Failures is [var first, ..] ? $"{Environment.NewLine}A handler has failed before: {first}" : "";
+            throw new ScenarioException($"{where}{(e as ViolationException)?.Violation.ToString() ?? e.Message}{handler}", e);
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
     }
 }
