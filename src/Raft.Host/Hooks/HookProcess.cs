@@ -4,9 +4,29 @@ using Raft.Host.Launching;
 
 namespace Raft.Host.Hooks;
 
-/// <summary>Runs a script in its own process, which ends with this process (<see cref="HookGuard"/>).</summary>
+/// <summary>Runs a script in its own process, which ends with this process (<see cref="Guard"/>).</summary>
 internal static class HookProcess
 {
+    private const string Shell = "/bin/sh";
+
+    /// <summary>
+    /// Kills a script, and everything that it started in its process group, when this process ends, even by SIGKILL. A shell
+    /// between the two reads a pipe that only this process can write to. Nothing is ever written, so the read ends with this
+    /// process. The script is the first argument. Without setsid, as on macOS, only the script itself is killed.
+    /// </summary>
+    private const string Guard = """
+        exec 3<&0 </dev/null
+        if command -v setsid >/dev/null; then setsid "$1" 3<&- & else "$1" 3<&- & fi
+        hook=$!
+        { read -r _ <&3; kill -KILL "-$hook" || kill -KILL "$hook"; } >/dev/null 2>&1 &
+        guard=$!
+        exec 3<&-
+        wait "$hook"
+        code=$?
+        kill "$guard"
+        exit "$code"
+        """;
+
     /// <summary>
     /// How long the output may stay open after the script has ended: a program that it left behind may hold it.
     /// </summary>
@@ -52,13 +72,15 @@ internal static class HookProcess
 
     private static Process Start(string script, IReadOnlyDictionary<string, string> variables)
     {
-        var start = HookGuard.StartInfo(script);
+        // Windows has no shell for the guard. With it, standard input must stay open while the script runs.
+        var isGuarded = File.Exists(Shell);
+        var start = isGuarded ? new ProcessStartInfo(Shell, ["-c", Guard, Shell, script]) : new ProcessStartInfo(script);
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         foreach (var (name, value) in variables) start.Environment[name] = value;
         var process = Process.Start(start.KeepingBytes())!;
-        if (!HookGuard.IsUsed) process.StandardInput.Close();
+        if (!isGuarded) process.StandardInput.Close();
         return process;
     }
 
