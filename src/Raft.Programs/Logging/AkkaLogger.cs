@@ -11,6 +11,23 @@ namespace Raft.Programs.Logging;
 /// </summary>
 internal sealed class AkkaLogger : ReceiveActor
 {
+    /// <summary>The warnings of Akka.Cluster that come with processes that start, stop or pause.</summary>
+    private static readonly (string Part, string Instead)[] ClusterWarnings =
+    [
+        // MembershipReporter and RestartLoop have sentences for these.
+        ("Couldn't join seed nodes", ""),
+        ("Marking node(s) as UNREACHABLE", ""),
+        ("heartbeat interval is growing too large", ""),
+        ("this member has been downed", ""),
+
+        // A process can't leave while another one is silent. The others remove it when they find it gone.
+        ("Coordinated shutdown phase [cluster-", ""),
+        ("failed in phase [cluster-", ""),
+        (
+            "Scheduled sending of heartbeat was delayed",
+            "This process stalled for a second or more. If this happens again, check its CPU time and memory."),
+    ];
+
     private readonly Strangers _strangers = new();
 
     public AkkaLogger()
@@ -21,7 +38,7 @@ internal sealed class AkkaLogger : ReceiveActor
 
     private void OnEvent(LogEvent log)
     {
-        if ((_strangers.Describe(log) ?? ClusterWarnings.Describe(log)) is { } sentence)
+        if ((_strangers.Describe(log) ?? DescribeClusterWarning(log)) is { } sentence)
         {
             if (sentence.Length > 0) ProgramLog.Warn(sentence);
         }
@@ -46,6 +63,14 @@ internal sealed class AkkaLogger : ReceiveActor
         return name.StartsWith("Akka.", StringComparison.Ordinal)
             && log.LogSource.Contains("remoting", StringComparison.OrdinalIgnoreCase) ? ProgramLog.Transport : name;
     }
+
+    /// <summary>Returns what to log for an event.</summary>
+    /// <returns>Null if it is none of the <see cref="ClusterWarnings"/>; empty to log nothing.</returns>
+    private static string? DescribeClusterWarning(LogEvent log) =>
+        log is Warning && log.LogClass.Namespace?.StartsWith("Akka.", StringComparison.Ordinal) == true
+        && log.Message?.ToString() is { } text
+            ? ClusterWarnings.FirstOrDefault(known => text.Contains(known.Part, StringComparison.Ordinal)).Instead
+            : null;
 
     /// <summary>That a peer ended or does not answer is no error here.</summary>
     private static bool IsPeerGone(LogEvent log) =>
