@@ -21,6 +21,8 @@ namespace Raft.Hosting;
 /// <param name="isOwn">Whether the ActorSystem exists only for Raft.</param>
 internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
 {
+    private const string ShutdownHook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
     /// <param name="services">The application's services.</param>
     /// <param name="name">The name of an ActorSystem that exists only for Raft.</param>
     /// <param name="raft">What the service replicates.</param>
@@ -57,7 +59,9 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         var given = akka.Configuration.GetOrElse(Config.Empty);
         var node = settings.NodeIn(given);
         akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
-        HostShutdown.AddTo(akka, given);
+
+        // SIGTERM is left to the host. Akka.NET's own hook would stop the node while open requests still need it.
+        if (!given.HasPath(ShutdownHook)) akka.AddHocon($"{ShutdownHook} = off", HoconAddMode.Prepend).StartActors(StopAtExit);
         if (settings.Discovery is { } name) akka.WithRaftDiscovery(name);
         if (!settings.IsClient) AddJournal(akka, given, node.Id);
         raft.AddTo(akka, settings);
@@ -66,6 +70,16 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         if (isOwn && settings.IsClient) akka.AddHocon("akka.stdout-loglevel = off", HoconAddMode.Prepend);
         AddTransport(akka);
         return akka;
+    }
+
+    /// <summary>The hook's other job: a program that ends without stopping its host still stops its node in order.</summary>
+    private static void StopAtExit(ActorSystem system, IActorRegistry registry)
+    {
+        var shutdown = CoordinatedShutdown.Get(system);
+        void Stop(object? sender, EventArgs e) =>
+            Task.WaitAny([shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance)], shutdown.TotalTimeout);
+        AppDomain.CurrentDomain.ProcessExit += Stop;
+        system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= Stop);
     }
 
     /// <summary>A node that changed its journal without a word would begin empty.</summary>
