@@ -126,7 +126,9 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     private List<long> Stores()
     {
         var ids = new List<long>();
-        try
+
+        // Opening a store reports a folder that can't be read.
+        BestEffort.OnDisk(() =>
         {
             foreach (var path in Directory.Exists(_path) ? Directory.GetDirectories(_path) : [])
             {
@@ -137,11 +139,7 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
             }
 
             _hasSwept = true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Opening a store reports a folder that can't be read.
-        }
+        });
 
         return ids;
     }

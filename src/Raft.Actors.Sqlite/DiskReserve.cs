@@ -33,17 +33,13 @@ internal sealed class DiskReserve(string folder, long bytes)
     /// <returns>False if the disk has too little.</returns>
     public bool TryTake()
     {
-        try
+        IsHeld = BestEffort.OnDisk(() =>
         {
             // .NET allocates the blocks; the length alone would make a file with a hole.
             using var file = File.OpenHandle(_file, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
             RandomAccess.SetLength(file, bytes);
-            IsHeld = true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            Release();
-        }
+        });
+        if (!IsHeld) Release();
 
         return IsHeld;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Commands.Shared;
 
@@ -20,16 +21,7 @@ internal static class FileOption
         var word = context.WordToComplete;
         var start = word.LastIndexOf('/') + 1;
         var folder = new DirectoryInfo(start == 0 ? "." : word[..start]);
-        try
-        {
-            return [
-                .. folder.EnumerateFileSystemInfos($"{word[start..]}*")
-                    .Select(entry => new CompletionItem($"{word[..start]}{entry.Name}{(entry is DirectoryInfo ? "/" : "")}")),
-            ];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
+        return BestEffort.OnDisk(() => folder.GetFileSystemInfos($"{word[start..]}*"), otherwise: [])
+            .Select(entry => new CompletionItem($"{word[..start]}{entry.Name}{(entry is DirectoryInfo ? "/" : "")}"));
     }
 }
