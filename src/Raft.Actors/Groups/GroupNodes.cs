@@ -55,24 +55,18 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         where T : class
     {
         cancellationToken.ThrowIfCancellationRequested();
-        try
+        return await actor.TryAskAsync<object>(message, timeout, cancellationToken).ConfigureAwait(false) switch
         {
-            return await actor.Ask<object>(message, timeout, cancellationToken).ConfigureAwait(false) switch
-            {
-                T answer => answer,
-                NodeDown down => throw new NodeDownException(down),
-                TransferRefused refused => throw new TransferRefusedException(refused.Refusal, refused.Reason),
-                MembersRefused refused => throw new MembersRefusedException(refused.Refusal, refused.Reason),
-                SnapshotRefused refused => throw new SnapshotRefusedException(refused.Reason),
-                _ => throw new NoAnswerException($"{node} gave an answer that this version does not know."),
-            };
-        }
-        catch (AskTimeoutException)
-        {
-            throw new NoAnswerException(
+            T answer => answer,
+            NodeDown down => throw new NodeDownException(down),
+            TransferRefused refused => throw new TransferRefusedException(refused.Refusal, refused.Reason),
+            MembersRefused refused => throw new MembersRefusedException(refused.Refusal, refused.Reason),
+            SnapshotRefused refused => throw new SnapshotRefusedException(refused.Reason),
+            null => throw new NoAnswerException(
                 $"{node} did not answer within {timeout.TotalSeconds} s: it is starting, cut off, or overloaded. "
-                + "Try again.");
-        }
+                + "Try again."),
+            _ => throw new NoAnswerException($"{node} gave an answer that this version does not know."),
+        };
     }
 
     /// <summary>Queries all nodes for their status, at the same time.</summary>
