@@ -11,15 +11,6 @@ internal static class TokenLifetime
     private static readonly TimeSpan Max = TimeSpan.FromDays(3650);
 
     /// <returns>Null if the text breaks the <see cref="Rule"/>.</returns>
-    public static TimeSpan? Parse(string text)
-    {
-        try
-        {
-            return DurationText.Parse(text) is { LacksUnit: false, Value: var life } && life >= Min && life <= Max ? life : null;
-        }
-        catch (Exception e) when (e is FormatException or OverflowException)
-        {
-            return null;
-        }
-    }
+    public static TimeSpan? Parse(string text) =>
+        DurationText.ParseOrNull(text) is { LacksUnit: false, Value: var life } && life >= Min && life <= Max ? life : null;
 }

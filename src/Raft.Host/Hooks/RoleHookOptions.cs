@@ -60,15 +60,7 @@ internal sealed record RoleHookOptions
 
     private static DurationText? Duration(string text)
     {
-        try
-        {
-            if (DurationText.Parse(text) is var time && time.Value > TimeSpan.Zero && time.Value <= MaxTimeout) return time;
-        }
-        catch (Exception e) when (e is FormatException or OverflowException)
-        {
-            // The exception below reports it.
-        }
-
+        if (DurationText.ParseOrNull(text) is { } time && time.Value > TimeSpan.Zero && time.Value <= MaxTimeout) return time;
         throw new FormatException($"'{text}' is not a duration between 0 and one hour. Use a value such as 30s or 500ms.");
     }
 }

@@ -29,6 +29,19 @@ internal readonly partial record struct DurationText(string Text, TimeSpan Value
         return new(text, TimeSpan.FromTicks(checked((long)Math.Round(ticks))), LacksUnit: false);
     }
 
+    /// <summary>Reads a duration; null if the text is none, or the duration is too long.</summary>
+    public static DurationText? ParseOrNull(string text)
+    {
+        try
+        {
+            return Parse(text);
+        }
+        catch (Exception e) when (e is FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads a duration of the store, where a bare number means seconds; null if the text is none.</summary>
     public static TimeSpan? WithBareSeconds(string text)
     {

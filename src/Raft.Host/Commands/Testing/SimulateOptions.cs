@@ -178,17 +178,8 @@ internal sealed class SimulateOptions
             : throw new FormatException($"'{text}' is not a whole number from {min} to {max}.");
 
     /// <summary>Parses a duration as in the settings of the nodes.</summary>
-    private static TimeSpan Duration(string text)
-    {
-        try
-        {
-            return DurationText.Parse(text).Value;
-        }
-        catch (Exception e) when (e is FormatException or OverflowException)
-        {
-            throw new FormatException($"'{text}' is not a duration. Use a value such as 500ms, 60s or 5m.", e);
-        }
-    }
+    private static TimeSpan Duration(string text) => DurationText.ParseOrNull(text)?.Value
+        ?? throw new FormatException($"'{text}' is not a duration. Use a value such as 500ms, 60s or 5m.");
 
     private static string Writable(string folder)
     {
