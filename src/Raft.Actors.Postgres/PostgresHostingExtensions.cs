@@ -52,15 +52,7 @@ public static class PostgresHostingExtensions
     private static Config Plugin() =>
         ConfigurationFactory.FromResource("persistence-postgres.conf", typeof(PostgresHostingExtensions).Assembly);
 
-    private static PostgresDatabase Parse(string connectionString)
-    {
-        try
-        {
-            return new PostgresDatabase(connectionString);
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException($"The connection string of WithPostgresJournal can't be used: {e.Message}", e);
-        }
-    }
+    private static PostgresDatabase Parse(string connectionString) => UserInput.Parse(
+        () => new PostgresDatabase(connectionString),
+        e => new RaftConfigurationException($"The connection string of WithPostgresJournal can't be used: {e.Message}", e));
 }

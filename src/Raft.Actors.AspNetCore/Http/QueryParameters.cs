@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
@@ -83,17 +84,7 @@ internal static class QueryParameters
 
     /// <summary>Reads the name of a node, from the query or the path.</summary>
     /// <exception cref="RequestProblemException">The name is not a valid node id.</exception>
-    public static NodeId NodeOf(string text)
-    {
-        try
-        {
-            return NodeId.Parse(text);
-        }
-        catch (FormatException e)
-        {
-            throw Bad("node", e.Message);
-        }
-    }
+    public static NodeId NodeOf(string text) => UserInput.Parse(() => NodeId.Parse(text), e => Bad("node", e.Message));
 
     /// <summary>Reads the consistency of a read.</summary>
     /// <exception cref="RequestProblemException">The consistency is unknown.</exception>

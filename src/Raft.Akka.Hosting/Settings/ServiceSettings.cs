@@ -183,17 +183,9 @@ internal sealed class ServiceSettings
         }
     }
 
-    private static IReadOnlyList<RaftMember> MembersOf(SectionReader read, string key)
-    {
-        try
-        {
-            return RaftMember.ParseList(string.Join(',', read.List(key)));
-        }
-        catch (FormatException e)
-        {
-            throw read.Wrong(key, $"is wrong: {e.Message}");
-        }
-    }
+    private static IReadOnlyList<RaftMember> MembersOf(SectionReader read, string key) => UserInput.Parse(
+        () => RaftMember.ParseList(string.Join(',', read.List(key))),
+        e => read.Wrong(key, $"is wrong: {e.Message}"));
 
     private void Check(SectionReader read)
     {

@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -101,14 +102,9 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
     {
         var file = Path.Combine(folder, NameFile);
         if (!File.Exists(file)) return null;
-        try
-        {
-            return NodeId.Parse(File.ReadAllText(file).Trim());
-        }
-        catch (FormatException e)
-        {
-            throw new StartupException($"{file} is damaged: {e.Message} Write the id of this node into it.", e);
-        }
+        return UserInput.Parse(
+            () => NodeId.Parse(File.ReadAllText(file).Trim()),
+            e => new StartupException($"{file} is damaged: {e.Message} Write the id of this node into it.", e));
     }
 
     private static NodeId Choose(string folder, NodeId? known, NodeId? wanted)
@@ -117,13 +113,8 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
             throw new StartupException(
                 $"The data folder {folder} belongs to node {name}, but RAFT_NODE_ID is {other}. Set RAFT_DATA to the "
                 + $"folder of {other}.");
-        try
-        {
-            return wanted ?? known ?? NodeId.Parse(Environment.MachineName);
-        }
-        catch (FormatException e)
-        {
-            throw new StartupException($"The host name is not a valid node id: {e.Message} Set RAFT_NODE_ID.", e);
-        }
+        return wanted ?? known ?? UserInput.Parse(
+            () => NodeId.Parse(Environment.MachineName),
+            e => new StartupException($"The host name is not a valid node id: {e.Message} Set RAFT_NODE_ID.", e));
     }
 }

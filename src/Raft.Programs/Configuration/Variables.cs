@@ -80,17 +80,8 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     public T? Parse<T>(string variable, Func<string, T> parse) =>
         this[variable] is { } text ? Parse(variable, text, parse) : default;
 
-    private static T Parse<T>(string variable, string text, Func<string, T> parse)
-    {
-        try
-        {
-            return parse(text);
-        }
-        catch (FormatException e)
-        {
-            throw new BadVariableException($"{variable}: {e.Message}", e);
-        }
-    }
+    private static T Parse<T>(string variable, string text, Func<string, T> parse) =>
+        UserInput.Parse(() => parse(text), e => new BadVariableException($"{variable}: {e.Message}", e));
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9_-]{0,63}\z")]
     private static partial Regex SystemName();

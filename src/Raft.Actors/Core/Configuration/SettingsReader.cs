@@ -85,17 +85,8 @@ internal sealed class SettingsReader(Config config)
             : throw new RaftConfigurationException($"{key} is {value} bytes; it must be {min} to {max}.");
     }
 
-    private static T Parse<T>(string key, Func<T> parse)
-    {
-        try
-        {
-            return parse();
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException($"{key}: {e.Message}", e);
-        }
-    }
+    private static T Parse<T>(string key, Func<T> parse) =>
+        UserInput.Parse(parse, e => new RaftConfigurationException($"{key}: {e.Message}", e));
 
     private T Read<T>(string key, string expected, Func<string, T> parse)
     {

@@ -150,17 +150,8 @@ public static class RaftHostingExtensions
         return options;
     }
 
-    private static GroupId Parse(string name)
-    {
-        try
-        {
-            return GroupId.Parse(name);
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException($"WithRaft: {e.Message}", e);
-        }
-    }
+    private static GroupId Parse(string name) =>
+        UserInput.Parse(() => GroupId.Parse(name), e => new RaftConfigurationException($"WithRaft: {e.Message}", e));
 
     /// <summary>The first group adds what all groups share.</summary>
     private static RaftSetup SetupOfRaft(this AkkaConfigurationBuilder builder, bool filtersLog)
