@@ -48,7 +48,7 @@ internal sealed class SpaceQuota(RaftSettings settings)
 
     private string UnusedStores => _store?.Folder?.Unused is [_, ..] ? " It also keeps unused state stores: see the doctor." : "";
 
-    private bool IsDiskFull => IsStoreShort || settings.IsOnReserve();
+    private bool IsDiskFull => IsStoreShort || settings.Attached.IsOnReserve();
 
     private bool IsExceeded => IsOver() && (!MeasureDiskAgain() || IsOver());
 

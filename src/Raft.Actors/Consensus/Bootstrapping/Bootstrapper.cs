@@ -112,7 +112,7 @@ internal sealed class Bootstrapper(
     private string WaitsForCluster() => $"it has no cluster yet: {WhyNoPlan() ?? _negotiation!.WaitsFor(node.Now)}";
 
     private string? WhyNoPlan() =>
-        _negotiation is { Plan: null, Existing: null } ? WhyAbandoned() ?? node.Settings.WhyNoBootstrap() : null;
+        _negotiation is { Plan: null, Existing: null } ? WhyAbandoned() ?? node.Settings.Attached.WhyNoBootstrap() : null;
 
     /// <summary>Only its recovery begins an abandoned group again. A bootstrap would lower its fencing tokens.</summary>
     private string? WhyAbandoned() => node.Settings.Recovery is { BeginsEmpty: true, Refusal: { } why }
@@ -128,7 +128,7 @@ internal sealed class Bootstrapper(
         negotiation.Listen(node.Peers.Discovery, BootstrapDelay, isHeldBack: journal.IsWriting, node.Now);
         if (negotiation.IsPlanHopeless(node.Now)) Withdraw($"{negotiation.WaitsFor(node.Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
-        if (node.Settings.WhyNoBootstrap() is null && WhyAbandoned() is null
+        if (node.Settings.Attached.WhyNoBootstrap() is null && WhyAbandoned() is null
             && negotiation.Participants(node.Now) is { } participants)
             PromiseTo(new BootstrapPlan(node.Settings.ConfiguredClusterId ?? node.Numbers.NextClusterId(), participants));
         if (negotiation.IsComplete) CompletePlan();

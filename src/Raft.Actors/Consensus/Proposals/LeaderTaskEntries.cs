@@ -37,7 +37,7 @@ internal sealed class LeaderTaskEntries(
     {
         if (_waiting.Count == 0) return;
         wake();
-        if (machine.HasDiverged || (node.Settings.WhyReadOnly() is not null && !node.Settings.IsOnReserve())) return;
+        if (machine.HasDiverged || (node.Settings.WhyReadOnly() is not null && !node.Settings.Attached.IsOnReserve())) return;
         while (_waiting.TryDequeue(out var command)) queue.EnqueueOwn(command);
     }
 

@@ -15,7 +15,7 @@ internal sealed class ProposalIntake(
 {
     public void OnPropose(Propose propose)
     {
-        if (node.Settings.WhyReadOnly() is { } why && (!node.Settings.IsOnReserve() || HasSuccessor()))
+        if (node.Settings.WhyReadOnly() is { } why && (!node.Settings.Attached.IsOnReserve() || HasSuccessor()))
         {
             RefuseWrites(propose, why);
             return;

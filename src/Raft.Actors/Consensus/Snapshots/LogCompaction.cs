@@ -180,7 +180,7 @@ internal sealed class LogCompaction(
     /// </summary>
     private LogIndex FirstKept(LogIndex last)
     {
-        var entries = node.Settings.IsOnReserve() || machine.Quota.IsStoreShort ? 0 : node.Settings.SnapshotKeepEntries;
+        var entries = node.Settings.Attached.IsOnReserve() || machine.Quota.IsStoreShort ? 0 : node.Settings.SnapshotKeepEntries;
         var before = state.Log.BeforeTail(last, entries, node.Settings.SnapshotKeepBytes);
         if (snapshots.DropsTo <= last) before = LogIndex.Max(before, snapshots.DropsTo);
         return state.Current.OutgoingSnapshot() is { } outgoing ? LogIndex.Min(before, outgoing.Last.Index) : before;

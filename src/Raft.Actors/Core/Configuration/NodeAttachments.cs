@@ -12,8 +12,10 @@ internal sealed record NodeAttachments
 
     public Func<string?> WhyReadOnly { get; init; } = static () => null;
 
+    /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
     public Func<bool> IsOnReserve { get; init; } = static () => false;
 
+    /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
     public Func<string?> WhyNoBootstrap { get; init; } = static () => null;
 
     /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>

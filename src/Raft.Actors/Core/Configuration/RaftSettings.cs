@@ -108,12 +108,6 @@ public sealed partial class RaftSettings
     /// </summary>
     public Func<string?> WhyReadOnly { get => Attached.WhyReadOnly; init => Attached = Attached with { WhyReadOnly = value }; }
 
-    /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
-    internal Func<bool> IsOnReserve => Attached.IsOnReserve;
-
-    /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
-    internal Func<string?> WhyNoBootstrap => Attached.WhyNoBootstrap;
-
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => Attached.Keys; init => Attached = Attached with { Keys = value }; }
 

@@ -28,7 +28,8 @@ public sealed class ReportingJournalTests
         await system.Terminate();
 
         Assert.Equal(["its end is missing", null], groups.Select(group => group.JournalLoss));
-        Assert.All(groups, group => Assert.Equal(("its disk is full", true), (group.WhyReadOnly(), group.IsOnReserve())));
+        Assert.All(groups, group => Assert.Equal(
+            ("its disk is full", true), (group.WhyReadOnly(), group.Attached.IsOnReserve())));
     }
 
     [Fact]
