@@ -11,11 +11,6 @@ namespace Raft.ReplicatedActors.Activations.Decisions;
 /// </summary>
 internal sealed class OutboxLimits
 {
-    /// <summary>The number of undelivered messages of one sender to one receiver.</summary>
-    public const int MaxLaneCount = LaneSizes.MaxCount;
-
-    public const int MaxLaneBytes = LaneSizes.MaxBytes;
-
     /// <summary>More than a message gains on its way besides the key of its sender: ids, times and names of groups.</summary>
     private const int Overhead = 404;
 
@@ -36,7 +31,7 @@ internal sealed class OutboxLimits
         RequireFit(sender, message);
         if (message.Reminder.Length > 0) return;
         var receiver = ActorKey.Of(message.Kind, message.Name);
-        if (_lanes.Of(Lanes.Between(sender, receiver)) is { Count: >= MaxLaneCount } or { Bytes: >= MaxLaneBytes })
+        if (_lanes.Of(Lanes.Between(sender, receiver)) is { Count: >= LaneSizes.MaxCount } or { Bytes: >= LaneSizes.MaxBytes })
             throw Full($"{sender} has too many undelivered messages to {receiver}");
     }
 

@@ -1,6 +1,6 @@
 using Raft.Actors.Clients;
+using Raft.Actors.Effects;
 using Raft.Actors.Tables;
-using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -159,6 +159,6 @@ public sealed class BoundsTests : ClerkTests
     {
         await TellAsync(from, new Send(to, ["a"]));
         var sent = Outbox[0];
-        for (var i = 1; i < OutboxLimits.MaxLaneCount; i++) Node.Outbox.Add(sent with { Id = new Guid(i, 0, 0, new byte[8]) });
+        for (var i = 1; i < LaneSizes.MaxCount; i++) Node.Outbox.Add(sent with { Id = new Guid(i, 0, 0, new byte[8]) });
     }
 }
