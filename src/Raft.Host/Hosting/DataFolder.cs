@@ -14,12 +14,10 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal sealed class DataFolder(string path, FileStream held, NodeId node, INodeJournal journal) : IDisposable
 {
-    private const string NameFile = ServiceFolder.NodeIdFile;
-
     /// <summary>
     /// Returns whether a folder belongs to a single node; a folder that replicas share contains one folder per node.
     /// </summary>
-    public static bool IsOfOneNode(string path) => File.Exists(Path.Combine(path, NameFile));
+    public static bool IsOfOneNode(string path) => File.Exists(Path.Combine(path, ServiceFolder.NodeIdFile));
 
     /// <summary>Returns whether a folder is that of a service, and not of this program.</summary>
     public static bool IsOfService(string path) =>
@@ -76,7 +74,7 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
             var node = Choose(folder, known, wanted);
             journal = (journals ?? ProgramJournals.Sqlite).Open(folder, node, wasThere: known is not null);
             // The id is written last, so a folder with an id has had a journal.
-            if (known is null) FileSync.Replace(Path.Combine(folder, NameFile), node.Value + "\n");
+            if (known is null) FileSync.Replace(Path.Combine(folder, ServiceFolder.NodeIdFile), node.Value + "\n");
             return new DataFolder(folder, taken, node, journal);
         }
         catch (Exception e)
@@ -100,7 +98,7 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
 
     private static NodeId? ReadName(string folder)
     {
-        var file = Path.Combine(folder, NameFile);
+        var file = Path.Combine(folder, ServiceFolder.NodeIdFile);
         if (!File.Exists(file)) return null;
         return UserInput.Parse(
             () => NodeId.Parse(File.ReadAllText(file).Trim()),
