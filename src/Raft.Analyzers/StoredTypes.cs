@@ -12,9 +12,7 @@ internal sealed class StoredTypes(ProgramFacts facts, Action<DiagnosticDescripto
 
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
 
-    public void Examine(ITypeSymbol type) => Examine(type, holder: null, depth: 0);
-
-    private void Examine(ITypeSymbol type, ISymbol? holder, int depth)
+    public void Examine(ITypeSymbol type, ISymbol? holder = null, int depth = 0)
     {
         if (depth > MaxDepth || type.Has("JsonConverter")) return;
         if (type.SpecialType == SpecialType.System_Object && holder is not null)

@@ -26,7 +26,7 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     public string? Path(string variable)
     {
         if (Verbatim(variable) is not { } text || (this[variable] is null && !Directory.Exists(text))) return null;
-        var typed = Parse(variable, text, TypedPath.Parse);
+        var typed = Parse(variable, text, path => TypedPath.Parse(path));
         if (typed.Warning is { } warning) Warn($"{variable} {warning}");
         return typed.Path;
     }

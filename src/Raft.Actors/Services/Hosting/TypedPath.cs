@@ -10,13 +10,10 @@ namespace Raft.Actors.Hosting;
 internal sealed partial record TypedPath(string Path, string? Warning = null)
 {
     /// <summary>Returns the path that was meant, unless there are data under the literal name.</summary>
-    /// <exception cref="FormatException">What was meant is unknown.</exception>
-    public static TypedPath Parse(string text) => Parse(text, root: "");
-
-    /// <inheritdoc cref="Parse(string)"/>
     /// <param name="text">The text.</param>
     /// <param name="root">The folder at which a relative path begins.</param>
-    public static TypedPath Parse(string text, string root)
+    /// <exception cref="FormatException">What was meant is unknown.</exception>
+    public static TypedPath Parse(string text, string root = "")
     {
         var meant = WithHome(TypedText.Clean(text));
         var flaw = meant.Length == 0 ? "is empty"

@@ -22,11 +22,8 @@ internal sealed class SimulateCommand(
         : null;
 
     /// <summary>Creates the command.</summary>
-    public static Command Create() => Create(new SimulationOptions());
-
-    /// <summary>Creates the command for another workload than the key-value store.</summary>
-    /// <param name="standard">The defaults for everything that no option sets.</param>
-    internal static Command Create(SimulationOptions standard)
+    /// <param name="standard">The defaults for everything that no option sets; null for those of the key-value store.</param>
+    public static Command Create(SimulationOptions? standard = null)
     {
         var options = new SimulateOptions();
         var command = new Command(
@@ -40,7 +37,7 @@ internal sealed class SimulateCommand(
             SimulatePlan plan;
             try
             {
-                plan = options.Plan(parsed, standard);
+                plan = options.Plan(parsed, standard ?? new SimulationOptions());
             }
             catch (FormatException e)
             {
