@@ -1,4 +1,3 @@
-using Raft.Actors.Groups;
 using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Api;
@@ -64,11 +63,6 @@ internal static class ApiLimits
 
     /// <summary>How often a change of the members is tried until then.</summary>
     public static readonly TimeSpan ArrivalInterval = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>
-    /// How long a request waits for a snapshot; a state of gigabytes takes minutes. The node completes it in any case.
-    /// </summary>
-    public static readonly TimeSpan SnapshotTimeout = SnapshotWait.Limit;
 
     /// <summary>How long a request waits for a node to catch up for a backup, and for each part of it.</summary>
     public static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(10);

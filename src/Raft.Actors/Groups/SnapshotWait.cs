@@ -5,7 +5,7 @@ namespace Raft.Actors.Groups;
 /// <summary>Waits for a node to take a snapshot, which takes minutes if the state has gigabytes.</summary>
 internal static class SnapshotWait
 {
-    /// <summary>How long a snapshot may take. The node completes it in any case.</summary>
+    /// <summary>How long a snapshot may take; a state of gigabytes takes minutes. The node completes it in any case.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
 
     /// <summary>Makes a node take a snapshot, and waits for it as long as the node answers other questions.</summary>

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
 using Raft.Actors.Formatting;
+using Raft.Actors.Groups;
 using Raft.Actors.Storage;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
@@ -98,7 +99,7 @@ internal static class BackupCommand
     {
         var route = isStale ? "/api/backup?stale=true" : "/api/backup";
         using var answer = await new Progress(call.Error)
-            .GetAsync("Waiting for the snapshot", () => call.Api.OpenAsync(route, cancellationToken, ApiLimits.SnapshotTimeout))
+            .GetAsync("Waiting for the snapshot", () => call.Api.OpenAsync(route, cancellationToken, SnapshotWait.Limit))
             .ConfigureAwait(false);
 
         // A node of an earlier release asks no leader, and sends no such header.

@@ -1,5 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Groups;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
 
@@ -18,7 +18,7 @@ internal static class SnapshotCommand
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/snapshot") { Content = JsonContent.Create(new { }) };
         using var answer = await new Progress(call.Error)
-            .GetAsync("Waiting for the snapshot", () => call.Api.SendAsync(request, cancellationToken, ApiLimits.SnapshotTimeout))
+            .GetAsync("Waiting for the snapshot", () => call.Api.SendAsync(request, cancellationToken, SnapshotWait.Limit))
             .ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         await call.PrintAsync(call.Api.Parse<SnapshotAnswer>(text), text, SnapshotText.Write).ConfigureAwait(false);
