@@ -65,7 +65,7 @@ internal sealed class ChangeMirror(ActorSystem system, GroupId group, GroupNodes
         }
 
         Report(new Problem("The gateway has stopped."));
-        Log.End();
+        Log.Watches.End();
     }
 
     private async Task FollowLeaderAsync()

@@ -344,7 +344,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>Ends the watches of changes and the metrics. Nothing writes to them any more.</summary>
     internal void Release()
     {
-        Changes.End();
+        Changes.Watches.End();
         _telemetry!.Dispose();
     }
 

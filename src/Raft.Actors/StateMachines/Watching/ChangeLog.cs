@@ -124,9 +124,6 @@ public sealed class ChangeLog
     /// <summary>Wakes the watches that wait for a change, on another thread.</summary>
     internal void Announce() => Watches.Announce();
 
-    /// <summary>Ends all watches, because the ActorSystem has terminated.</summary>
-    internal void End() => Watches.End();
-
     internal ChangesGoneException GoneAfter(ChangePosition position)
     {
         Interlocked.Increment(ref _gone);

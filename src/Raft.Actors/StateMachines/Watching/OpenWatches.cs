@@ -48,6 +48,7 @@ internal sealed class OpenWatches
         if (Count > 0) _news.Writer.TryWrite(true);
     }
 
+    /// <summary>Ends all watches, because the ActorSystem has terminated.</summary>
     public void End()
     {
         _haveEnded = true;

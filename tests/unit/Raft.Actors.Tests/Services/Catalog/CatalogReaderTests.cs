@@ -23,7 +23,7 @@ public sealed class CatalogReaderTests : IRaftClient
             CatalogCodec.Typed(this),
             after => _changes.WatchPrefix("", after),
             entries => _reported.AddRange(entries.Select(Describe)));
-        _changes.End();
+        _changes.Watches.End();
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class CatalogReaderTests : IRaftClient
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public void Dispose() => _changes.End();
+    public void Dispose() => _changes.Watches.End();
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -185,7 +185,7 @@ public sealed class ChangeLogTests
         Assert.Equal(new LogIndex(2), changes.Current.Position.Index);
 
         next = changes.MoveNextAsync().AsTask();
-        _log.End();
+        _log.Watches.End();
         Assert.False(await next);
         Assert.Equal(0, _log.Watches.Count);
     }
