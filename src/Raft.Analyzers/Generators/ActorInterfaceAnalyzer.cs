@@ -14,7 +14,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     [
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
-        InterfaceRules.SeveralCalls, InterfaceRules.Copy,
+        InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone,
     ];
 
     /// <inheritdoc/>
@@ -30,6 +30,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
             start.RegisterOperationBlockAction(ExamineRandomness);
             start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
+            start.RegisterSymbolStartAction(CompensationCheck.Begin, SymbolKind.NamedType);
             LostWorkCheck.Register(start);
         });
     }
@@ -93,7 +94,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
                     $"Another parallel branch may get this value if {method.FullName()} runs again; draw it before they begin"));
         }
 
-        if (!operations.OfType<IInvocationOperation>().Any(AwaitsCommand)) return;
+        if (!operations.OfType<IInvocationOperation>().Any(ActorSymbols.AwaitsCommand)) return;
         foreach (var operation in operations)
         {
             if (RandomSourceOf(operation) is not var (source, instead)) continue;
@@ -111,9 +112,6 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     private static bool Draws(IOperation operation) =>
         ((operation as IInvocationOperation)?.TargetMethod ?? (operation as IPropertyReferenceOperation)?.Member) is
         { Name: "NewGuid" or "Random" } member && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ActorContext");
-
-    private static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
-        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();
 
     private static (string Source, string Instead)? RandomSourceOf(IOperation operation) => operation switch
     {

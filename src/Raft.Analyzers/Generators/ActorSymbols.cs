@@ -30,6 +30,9 @@ internal static class ActorSymbols
                 && taker.TargetMethod.ContainingAssembly.Name == "Raft.ReplicatedActors")
             || IsStored(operation.Parent));
 
+    public static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
+        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();
+
     public static bool IsToken(this IParameterSymbol parameter) =>
         parameter.Type.IsNamed("System.Threading", "CancellationToken");
 

@@ -38,6 +38,9 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Copy =
         New("RAFT022", "A call changes a copy of a struct in the state", DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor Undone =
+        New("RAFT023", "A method undoes an awaited command and then fails", DiagnosticSeverity.Warning);
+
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
             helpLinkUri: "docs/actors/interfaces.md#diagnostics");

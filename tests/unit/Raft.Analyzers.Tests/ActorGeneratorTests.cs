@@ -144,6 +144,35 @@ public sealed class ActorGeneratorTests
         Assert.Empty(await ProblemsAsync(Generate(source)));
 
     [Theory]
+    [InlineData("catch { await Payer.Add(1); throw; }", true)]
+    [InlineData("catch (ActorFailedException e) { await Refund(1); throw new Exception(\"failed\", e); }", true)]
+    [InlineData("finally { await Payer.Add(1); }", true)]
+    [InlineData("catch { Context.Tell(Payer, payer => payer.Add(1)); }", false)]
+    [InlineData("catch (ActorRefusedException) { await Payer.Add(1); throw; }", false)]
+    [InlineData("catch { await Payer.Add(1); throw new ActorRefusedException(\"no\"); }", false)]
+    [InlineData("catch { await Context.Get<ILog>(\"log\").Note(); throw; }", false)]
+    [InlineData("catch { await Payer.Add(1); throw; }", false, "[Transaction]")]
+    public async Task An_undo_is_reported_if_a_retry_can_follow_it(string clause, bool isReported, string attribute = "")
+    {
+        var problems = await ProblemsAsync(Generate($$"""
+            interface IAccount : IActor { Task Add(int sum); }
+            interface ILog : IActor { Task Note(); }
+            class Order : ReplicatedActor<int>
+            {
+                IAccount Payer => Context.Get<IAccount>("ann");
+                Task Refund(int depth) => depth > 0 ? Refund(depth - 1) : Payer.Add(1);
+                {{attribute}} public async Task Pay()
+                {
+                    await Payer.Add(-1);
+                    try { await Context.Get<IAccount>("bob").Add(1); } {{clause}}
+                }
+            }
+            """));
+
+        Assert.Equal(isReported ? ["RAFT023: If IAccount.Add"] : [], problems.Select(one => one.Split(" undoes")[0]));
+    }
+
+    [Theory]
     [InlineData("async Task<int> Go() => 1;", true)]
     [InlineData("async Task<int> Go() { Func<Task> later = async () => await Task.Yield(); return 1; }", true)]
     [InlineData("Task<int> Go() { if (State > 0) return Task.FromResult(1); throw new Exception(); }", true)]
