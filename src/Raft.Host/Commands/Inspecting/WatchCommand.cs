@@ -1,11 +1,9 @@
 using System.CommandLine;
 using System.Threading.Channels;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
 using Raft.Host.Watch;
-using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Inspecting;
 
@@ -33,8 +31,6 @@ internal static class WatchCommand
 
     private static async Task<int> RunAsync(Uri[] nodes, bool isOnce, TextWriter output, CancellationToken cancellationToken)
     {
-        // The full screen would hide the refusal of a wrong prefix.
-        _ = ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable));
         var stream = new WatchStream(nodes);
         if (isOnce) Print(output, await stream.FirstAsync(cancellationToken).ConfigureAwait(false));
         else await WatchAsync(stream, output, cancellationToken).ConfigureAwait(false);
@@ -71,6 +67,7 @@ internal static class WatchCommand
             await Task.Delay(FrameInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        if (reading.IsFaulted) await reading.ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

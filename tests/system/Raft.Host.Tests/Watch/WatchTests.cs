@@ -104,6 +104,21 @@ public sealed class WatchTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
+    public async Task The_full_screen_does_not_hide_why_the_watch_has_ended()
+    {
+        using var server = new StrangeServer("");
+
+        await using var terminal = new ChildProcess(
+            ["script", "-qec", $"dotnet \"$PROGRAM\" watch --node {server.Address}", "/dev/null"],
+            [new("PROGRAM", Path.Combine(AppContext.BaseDirectory, "raft.dll")), new("RAFT_TOKEN", "ä b")],
+            hasInput: true);
+
+        Assert.Equal(ExitCode.BadUsage, await terminal.ExitCodeAsync());
+        Assert.Contains("RAFT_TOKEN is not a token", terminal.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task When_a_node_ends_its_events_the_next_one_is_followed()
     {
         var events = $"event: cluster\ndata: {Cluster.ReplaceLineEndings("")}\n\n";
