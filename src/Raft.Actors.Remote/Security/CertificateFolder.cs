@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Remote.Security;
 
@@ -92,19 +93,14 @@ internal sealed class CertificateFolder(string path)
         Replace(target.Bundle, PemFile.Read(Bundle), Public);
     }
 
-    /// <summary>Writes a file at once.</summary>
+    /// <summary>Writes a file at once, and durably.</summary>
     public static void Replace(string file, string content, UnixFileMode mode)
     {
         var next = $"{file}.{Guid.NewGuid():N}";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
-        using (var stream = new FileStream(next, options))
-        {
-            stream.Write(Encoding.ASCII.GetBytes(content));
-            stream.Flush(flushToDisk: true);
-        }
-
-        File.Move(next, file, overwrite: true);
+        using (var stream = new FileStream(next, options)) stream.Write(Encoding.ASCII.GetBytes(content));
+        FileSync.Move(next, file, overwrite: true);
     }
 
     /// <summary>Keeps other processes from changing the folder, until the result is disposed.</summary>

@@ -64,8 +64,7 @@ internal static class OperatorToken
             writer.WriteLine(RandomNumberGenerator.GetHexString(Digits, true));
         try
         {
-            FileSync.File(next);
-            File.Move(next, file, overwrite: false);
+            FileSync.Move(next, file, overwrite: false);
         }
         catch (IOException) when (File.Exists(file))
         {

@@ -59,9 +59,15 @@ internal static class FileSync
     {
         var next = path + ".new";
         System.IO.File.WriteAllText(next, content);
-        File(next);
-        System.IO.File.Move(next, path, overwrite: true);
-        Folder(Path.GetDirectoryName(path)!);
+        Move(next, path, overwrite: true);
+    }
+
+    /// <summary>Gives a file its final name once its contents are durable, and makes the name durable too.</summary>
+    public static void Move(string written, string path, bool overwrite)
+    {
+        File(written);
+        System.IO.File.Move(written, path, overwrite);
+        Folder(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
     /// <summary>

@@ -76,8 +76,7 @@ internal static class BackupCommand
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
             var (index, bytes, groups) = await new Progress(call.Error)
                 .GetAsync("Reading the backup back", () => VerifyAsync(part, cancellationToken)).ConfigureAwait(false);
-            File.Move(part, path);
-            FileSync.Folder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            FileSync.Move(part, path, overwrite: false);
             var text = JsonSerializer.Serialize(new { file = path, index, bytes, groups }, NodeApi.Json);
             var what = groups is null ? $"the state up to index {Readable.Number(index)}" : $"all groups ({groups.Length})";
             ServiceGroups.WarnIfPartial(call, service);
