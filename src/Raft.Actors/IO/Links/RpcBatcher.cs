@@ -112,7 +112,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     private long BytesOf(ClientMessage message) => message.Message switch
     {
         Propose propose => propose.Proposals.Sum(
-            one => RequestBytes + one.Command.Length + (one.Origin?.EncodedBytes ?? 0L)),
+            one => RequestBytes + one.Command.Length + one.Metadata.Length + (one.Origin?.EncodedBytes ?? 0L)),
         ClientQuery query => query.Queries.Sum(one => RequestBytes + one.Payload.Length),
         ClientReplies { Slow.Count: 0 } replies => replies.Replies.Sum(one => RequestBytes + one.PayloadBytes()),
         _ => maxBytes,

@@ -130,6 +130,7 @@ public sealed class ClientLinksTests : TestKit
         static object[] Of(int bytes) =>
         [
             new Propose([.. Enumerable.Repeat(new Proposal(long.MaxValue, new byte[bytes]), 10)]),
+            new Propose([new Proposal(long.MaxValue, new byte[1]) { Metadata = new byte[10 * bytes] }]),
             new ClientQuery([new Query(long.MaxValue, new byte[10 * bytes])], ReadConsistency.Linearizable),
             new ClientReplies([new QueryAnswered(long.MaxValue, LogIndex.Zero, new byte[10 * bytes])]),
             new ClientReplies([new RequestRefused(long.MaxValue, new string('€', 3 * bytes))]),
