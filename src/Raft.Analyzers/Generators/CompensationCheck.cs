@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Raft.Analyzers.Generators;
 
 /// <summary>
-/// Finds a handler that may undo an awaited command and then fail. Its retry gets the first answer to that command, and goes on
-/// as if it were still in effect. At run time, nothing tells such a refund from a harmless note of the failure.
+/// Finds a handler that may undo an awaited command after a failure. Unlike a refusal, a failure is not final: the failed step
+/// may take effect later or in another run. At run time, nothing tells such a refund from a harmless note of the failure.
 /// </summary>
 internal sealed class CompensationCheck
 {
@@ -22,12 +22,9 @@ internal sealed class CompensationCheck
         context.RegisterSymbolEndAction(check.Report);
     }
 
-    private static IEnumerable<IOperation> FailingPathsOf(ITryOperation attempt) =>
-        attempt is { Catches.IsEmpty: true, Finally: { } always } ? new IOperation[] { always } : attempt.Catches.Where(clause =>
-            !IsRefusal(clause.ExceptionType) && clause.Descendants().OfType<IThrowOperation>()
-                .Any(thrown => !thrown.Descendants().Any(value => IsRefusal(value.Type))));
-
-    private static bool IsRefusal(ITypeSymbol? type) => type.IsNamed("Raft.ReplicatedActors", "ActorRefusedException");
+    private static IEnumerable<IOperation> FailingPathsOf(ITryOperation attempt) => attempt.Catches
+        .Where(clause => !clause.ExceptionType.IsNamed("Raft.ReplicatedActors", "ActorRefusedException"))
+        .Append<IOperation?>(attempt.Finally).OfType<IOperation>();
 
     private void Report(SymbolAnalysisContext context)
     {
@@ -35,15 +32,16 @@ internal sealed class CompensationCheck
         {
             foreach (var path in FailingPathsOf((ITryOperation)operation))
             {
-                var earlier = CommandsOf(FoundIn(method).Where(one => one.Syntax.Span.End <= path.Syntax.SpanStart));
-                var undo = CommandsOf(path.Descendants())
-                    .Find(late => earlier.Exists(first => first.ContainingType.Is(late.ContainingType)));
+                var changed = CallsOf(FoundIn(method).Where(one => one.Syntax.Span.End <= path.Syntax.SpanStart))
+                    .Where(ActorSymbols.AwaitsCommand).Select(call => call.TargetMethod.ContainingType);
+                var undo = CallsOf(path.Descendants()).Select(call => call.TargetMethod)
+                    .FirstOrDefault(late => !late.IsReadOnly() && changed.Any(late.ContainingType.Is));
                 if (undo is null) continue;
                 context.ReportDiagnostic(Diagnostic.Create(
                     InterfaceRules.Undone,
                     path.Syntax.GetFirstToken().GetLocation(),
-                    $"If {undo.FullName()} undoes an earlier command, a retry of {method.Name} goes on without sending that "
-                    + "command again; catch the failure, undo with Context.Tell, and return instead of throwing"));
+                    $"If {undo.FullName()} undoes an earlier command, the step that has failed may still take effect, later or "
+                    + "in another run; undo only after an ActorRefusedException, or use a transaction"));
             }
         }
     }
@@ -51,12 +49,12 @@ internal sealed class CompensationCheck
     private IEnumerable<IOperation> FoundIn(ISymbol method) =>
         _found.Where(one => one.Method.Is(method)).Select(one => one.Operation);
 
-    /// <summary>Returns the commands that some code awaits, also by way of the class's other methods.</summary>
-    private List<IMethodSymbol> CommandsOf(IEnumerable<IOperation> code)
+    /// <summary>Returns the calls that some code makes, also by way of the class's other methods.</summary>
+    private List<IInvocationOperation> CallsOf(IEnumerable<IOperation> code)
     {
         var calls = code.OfType<IInvocationOperation>().ToList();
         for (var i = 0; i < calls.Count; i++)
             calls.AddRange([.. FoundIn(calls[i].TargetMethod.OriginalDefinition).OfType<IInvocationOperation>().Except(calls)]);
-        return [.. calls.Where(ActorSymbols.AwaitsCommand).Select(call => call.TargetMethod)];
+        return calls;
     }
 }

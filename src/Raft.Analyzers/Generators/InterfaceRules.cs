@@ -39,7 +39,7 @@ internal static class InterfaceRules
         New("RAFT022", "A call changes a copy of a struct in the state", DiagnosticSeverity.Warning);
 
     public static readonly DiagnosticDescriptor Undone =
-        New("RAFT023", "A method undoes an awaited command and then fails", DiagnosticSeverity.Warning);
+        New("RAFT023", "A method undoes an awaited command after a failure", DiagnosticSeverity.Warning);
 
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,

@@ -147,12 +147,13 @@ public sealed class ActorGeneratorTests
     [InlineData("catch { await Payer.Add(1); throw; }", true)]
     [InlineData("catch (ActorFailedException e) { await Refund(1); throw new Exception(\"failed\", e); }", true)]
     [InlineData("finally { await Payer.Add(1); }", true)]
-    [InlineData("catch { Context.Tell(Payer, payer => payer.Add(1)); }", false)]
+    [InlineData("catch { Context.Tell(Payer, payer => payer.Add(1)); }", true)]
+    [InlineData("catch (TimeoutException) { await Payer.Add(1); }", true)]
     [InlineData("catch (ActorRefusedException) { await Payer.Add(1); throw; }", false)]
-    [InlineData("catch { await Payer.Add(1); throw new ActorRefusedException(\"no\"); }", false)]
+    [InlineData("catch { await Payer.Add(1); throw new ActorRefusedException(\"no\"); }", true)]
     [InlineData("catch { await Context.Get<ILog>(\"log\").Note(); throw; }", false)]
     [InlineData("catch { await Payer.Add(1); throw; }", false, "[Transaction]")]
-    public async Task An_undo_is_reported_if_a_retry_can_follow_it(string clause, bool isReported, string attribute = "")
+    public async Task An_undo_is_reported_unless_a_refusal_leads_to_it(string clause, bool isReported, string attribute = "")
     {
         var problems = await ProblemsAsync(Generate($$"""
             interface IAccount : IActor { Task Add(int sum); }
