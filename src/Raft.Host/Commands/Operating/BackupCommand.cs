@@ -70,7 +70,9 @@ internal static class BackupCommand
     {
         if (File.Exists(path)) throw new CommandFailedException($"{path} already exists. Name a new file.", ExitCode.BadUsage);
         var service = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
-        var part = $"{path}.part";
+
+        // Under a shared name, this run could publish what an overlapping one has half written.
+        var part = $"{path}.{Path.GetRandomFileName()}.part";
         try
         {
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
@@ -106,7 +108,6 @@ internal static class BackupCommand
             await call.Error.WriteLineAsync("No leader has confirmed this backup, so it may lack acknowledged writes.")
                 .ConfigureAwait(false);
         var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        File.Delete(path);
         await using var file = PrivateFiles.Create(path);
         var progress = new Download(call, answer.Content.Headers.ContentLength ?? 0);
         await CopyAsync(body, file, Silence, progress.Add, cancellationToken).ConfigureAwait(false);

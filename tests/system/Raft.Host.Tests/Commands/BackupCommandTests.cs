@@ -31,6 +31,18 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
     }
 
     [Fact]
+    public async Task A_backup_leaves_the_unfinished_file_of_an_overlapping_one_alone()
+    {
+        var other = $"{Backup}.part";
+        await File.WriteAllTextAsync(other, "half");
+
+        await CommandLine.DoAsync(shared.Node, "backup", Backup);
+
+        Assert.Equal([Backup, other], Directory.GetFiles(_data.Path).Order(StringComparer.Ordinal));
+        Assert.Equal("half", await File.ReadAllTextAsync(other));
+    }
+
+    [Fact]
     public async Task A_long_step_says_what_it_does_and_how_far_it_is()
     {
         var pipe = new Pipe();
