@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands.Operating;
 using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Groups;

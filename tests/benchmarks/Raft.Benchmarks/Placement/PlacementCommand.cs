@@ -1,9 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Raft.Benchmarks.Processes;
-using Raft.Host.Commands.Operating;
 using Raft.Host.Commands.Shared;
-using Raft.Host.Commands.Testing;
 using Raft.Host.Rendering;
 
 namespace Raft.Benchmarks.Placement;
