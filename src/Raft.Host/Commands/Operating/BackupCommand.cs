@@ -72,7 +72,8 @@ internal static class BackupCommand
         var service = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
 
         // Under a shared name, this run could publish what an overlapping one has half written.
-        var part = $"{path}.{Path.GetRandomFileName()}.part";
+        // The backup's own name may be too long for a suffix.
+        var part = Path.Join(Path.GetDirectoryName(path), $"raft.backup.{Path.GetRandomFileName()}.part");
         try
         {
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);

@@ -43,6 +43,16 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
     }
 
     [Fact]
+    public async Task A_backup_can_have_the_longest_name_that_a_file_system_allows()
+    {
+        var file = _data.File(new string('b', 255));
+
+        await CommandLine.DoAsync(shared.Node, "backup", file);
+
+        Assert.Equal([file], Directory.GetFiles(_data.Path));
+    }
+
+    [Fact]
     public async Task A_long_step_says_what_it_does_and_how_far_it_is()
     {
         var pipe = new Pipe();
