@@ -8,9 +8,17 @@ public sealed class ParallelBranchTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task In_any_order_each_command_takes_effect_once_and_gets_its_own_answer(bool isMessage)
+    public Task In_any_order_each_command_takes_effect_once_and_gets_its_own_answer(bool isMessage) =>
+        RunAsync(isMessage, seeds: 8);
+
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task The_same_holds_for_more_seeds(bool isMessage) => RunAsync(isMessage, seeds: 40);
+
+    private static async Task RunAsync(bool isMessage, int seeds)
     {
-        for (var seed = 1; seed <= 40; seed++)
+        for (var seed = 1; seed <= seeds; seed++)
         {
             using var story = new Story(new Random(seed), isMessage);
             await story.RunAsync();
