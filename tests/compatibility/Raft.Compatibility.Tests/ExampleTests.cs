@@ -42,7 +42,7 @@ public sealed class ExampleTests
         }
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void The_bank_keeps_its_money_under_all_faults()
     {
         var bank = new SimulationOptions { Faults = FaultOptions.All, Workload = () => new Transfers() };

@@ -21,7 +21,7 @@ public sealed class EmbeddedDataTests
 
     public static TheoryData<string> ReleasesWithActors => [.. Records.Complete];
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [MemberData(nameof(Folders))]
     public async Task A_service_continues_with_the_groups_actors_reminders_and_effects_of_a_release(string release, string kind)
     {

@@ -11,7 +11,7 @@ public sealed class SimulationTests
     private const int Deposited = 1000;
 
     /// <summary>Customers only deposit thousands, so any other total has lost or doubled money.</summary>
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void No_fault_makes_or_loses_money() => Run(new SeedRange(1, 1));
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Raft.Simulation.Tests.Runs;
 /// <summary>Backups of all groups under load and under all faults.</summary>
 public sealed class BackupSimulationTests
 {
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void Each_backup_is_restored_with_whole_payments_in_the_same_way_each_time()
     {
         var simulator = new Simulator(

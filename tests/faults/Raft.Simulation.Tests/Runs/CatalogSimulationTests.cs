@@ -19,7 +19,7 @@ public sealed class CatalogSimulationTests
         Workload = CatalogWorkload.Create,
     };
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_name_has_one_group_at_a_time_and_each_group_that_was_acknowledged_is_another_one_after_a_drop() =>
         RunOperators(seeds: 3);
 
@@ -42,7 +42,7 @@ public sealed class CatalogSimulationTests
         Assert.InRange(report.Committed, 20 * seeds, long.MaxValue);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void Processes_run_and_balance_the_groups_of_the_catalogue_in_the_same_way_each_time()
     {
         var simulator = new Simulator(Created);

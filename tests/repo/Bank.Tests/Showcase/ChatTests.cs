@@ -28,7 +28,7 @@ public sealed class ChatTests
     public Task A_line_has_a_name_and_a_printable_text(string name, string text) =>
         Assert.ThrowsAsync<ActorRefusedException>(() => new Room { Context = new ActorContext("general") }.Say(name, text));
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void No_fault_repeats_a_line_or_turns_the_time_back()
     {
         var failures = Simulate.Actors(actors => actors.Add<Room>().Groups = 1)

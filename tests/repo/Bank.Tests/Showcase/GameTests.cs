@@ -39,7 +39,7 @@ public sealed class GameTests
         Assert.Equal((9, 11), await CoinsAsync(test.Actors));
     });
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void No_fault_separates_a_stake_from_its_seat()
     {
         var failures = _game

@@ -52,7 +52,7 @@ public sealed class ShopTests
         await Assert.ThrowsAsync<ActorRefusedException>(() => tea.Sell(number));
     });
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void No_fault_puts_an_item_into_a_cart_without_its_own_reservation()
     {
         var failures = _shop

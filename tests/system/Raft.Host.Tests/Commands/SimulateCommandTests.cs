@@ -33,7 +33,7 @@ public sealed partial class SimulateCommandTests
         Assert.Empty(json.GetProperty("failures").EnumerateArray());
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Faults_are_counted_by_kind_and_checks_by_name()
     {
         var json = await JsonAsync("--seeds", "1..3", "--nodes", "3", "--duration", "30s", "--faults", "crash");
@@ -79,7 +79,7 @@ public sealed partial class SimulateCommandTests
         Assert.NotEqual(await ShortHash.Value, await HashAsync([.. other]));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task People_see_figures_faults_and_checks()
     {
         var run = await SimulateRuns.RunAsync("--seeds", "1..3", "--nodes", "3", "--duration", "30s");

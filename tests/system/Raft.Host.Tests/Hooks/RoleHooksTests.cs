@@ -57,7 +57,7 @@ public sealed class RoleHooksTests : IDisposable
         await Task.WhenAll(ended).WaitAsync(Patience);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task No_two_leaders_run_their_hook_for_one_term_and_a_leader_that_goes_ends_what_it_began()
     {
         await using var cluster = await StartAsync(nodes: 3);

@@ -8,7 +8,7 @@ public sealed class AddressTests
 {
     private const int Count = 3;
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Nodes_serve_at_IPv6_addresses()
     {
         using var data = new TempFolder();

@@ -16,7 +16,7 @@ public class DamagedJournalTests
 
     private protected virtual IRunner Runner => InProcessRunner.Instance;
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [OnSqlite("UPDATE journal SET message = zeroblob(length(message)) WHERE sequence_number = 3")]
     [OnSqlite("UPDATE journal SET message = substr(message, 1, length(message) - 1) WHERE sequence_number = 3")]
     [OnSqlite("UPDATE journal SET message = (SELECT message FROM journal WHERE sequence_number = 2) WHERE sequence_number = 3")]
