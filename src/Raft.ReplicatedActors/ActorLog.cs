@@ -91,6 +91,31 @@ internal static partial class ActorLog
     [LoggerMessage(102, LogLevel.Warning, "{Handler} of {Actor} ran again and {Why}. Check the data of its receivers.")]
     public static partial void RunDiffers(ILogger log, string actor, string handler, string why);
 
+    [LoggerMessage(
+        130,
+        LogLevel.Warning,
+        "Each command of {Actor} reads and writes {Size}, and the largest part is {Member}. If that is a collection, make it a "
+        + "StoredList, StoredDictionary or StoredQueue. This is logged once for each class.")]
+    public static partial void LargeState(ILogger log, string actor, string size, string member);
+
+    [LoggerMessage(131, LogLevel.Information, "The indexes of {Kind} in {Group} have {Indexed} of {Actors} actors.")]
+    public static partial void IndexProgress(ILogger log, string kind, string group, long indexed, long actors);
+
+    [LoggerMessage(132, LogLevel.Error, "Searches of {Group} by an index are refused. {Why}")]
+    public static partial void IndexBlocked(ILogger log, string group, string why);
+
+    [LoggerMessage(133, LogLevel.Information, "The projection {Name} begins a pass over all actors, because {Why}.")]
+    public static partial void ProjectionPass(ILogger log, string name, string why);
+
+    [LoggerMessage(134, LogLevel.Warning, "The projection {Name} has failed, and is tried again.")]
+    public static partial void ProjectionFailed(ILogger log, Exception exception, string name);
+
+    [LoggerMessage(
+        135,
+        LogLevel.Information,
+        "The actors of {Group} can now have indexes, projections and stored collections; earlier releases can't run this group.")]
+    public static partial void RowsEnabled(ILogger log, string group);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

@@ -30,13 +30,14 @@ public interface IActorFilter
 
 /// <summary>A command or query on its way to an actor.</summary>
 /// <param name="Actor">The class of the actor; in a client that knows only its interface, that interface.</param>
-/// <param name="Name">The name of the actor; for a listing, the prefix.</param>
+/// <param name="Name">The name of the actor; for a listing or a search, the prefix.</param>
 /// <param name="Body">The command or query.</param>
 public sealed record ActorMessage(Type Actor, string Name, object Body)
 {
     /// <summary>
     /// The method of the actor's interface, whose arguments are the properties of the body; null for a record. For a watch or a
-    /// listing it is <c>WatchAsync</c> or <c>ListAsync</c> of <see cref="IActorClient"/>.
+    /// listing it is <c>WatchAsync</c> or <c>ListAsync</c> of <see cref="IActorClient"/>. For a search it is <c>States</c>, and
+    /// the body is a <c>StateSearch</c>.
     /// </summary>
     public MethodInfo? Method { get; init; }
 

@@ -27,8 +27,9 @@ internal static class MethodCode
                 OperandType.InlineSwitch => (4 + (4 * BinaryPrimitives.ReadInt32LittleEndian(body)), 0),
                 _ => (4, BinaryPrimitives.ReadInt32LittleEndian(body)),
             };
+            var bytes = body[..size].ToArray();
             body = body[size..];
-            var next = new Instruction(method!, code, operand);
+            var next = new Instruction(method!, code, operand) { Bytes = bytes };
             if (code == OpCodes.Call && all.Count > 0 && next.Member?.Name is "RecordHit" or "RecordSingleHit")
                 all.RemoveAt(all.Count - 1);
             else if (code != OpCodes.Nop) all.Add(next);
@@ -41,6 +42,9 @@ internal static class MethodCode
 /// <summary>An instruction of a method.</summary>
 internal readonly record struct Instruction(MethodBase Method, OpCode Code, int Operand)
 {
+    /// <summary>The whole operand, which may be longer than an integer.</summary>
+    public byte[] Bytes { get; init; } = [];
+
     /// <summary>The argument that it uses, where 0 is the object; -1 for none.</summary>
     public int Argument =>
         Code.Value >= OpCodes.Ldarg_0.Value && Code.Value <= OpCodes.Ldarg_3.Value ? Code.Value - OpCodes.Ldarg_0.Value

@@ -33,6 +33,9 @@ public abstract class ReplicatedActor
     /// <summary>The state; null if none has been loaded or created.</summary>
     internal abstract object? CurrentState { get; }
 
+    /// <summary>What the loaded state had and its type lacks; null for nothing.</summary>
+    internal abstract object? Unknown { get; }
+
     /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
     internal Action? RequireUnchangedFields { get; set; }
 
@@ -94,6 +97,9 @@ public abstract class ReplicatedActor
 
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
+
+    /// <summary>Whether a class of actors with this type of state declares it as nullable.</summary>
+    internal abstract bool MayBeNullIn(Type actor);
 
     internal abstract void Load(IRaftCodec codec, ReadOnlyMemory<byte> state);
 
@@ -195,7 +201,11 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
 
     internal sealed override object? CurrentState => _hasState ? _state : null;
 
+    internal sealed override object? Unknown => _unknownMembers;
+
     internal sealed override void RequireState() => _ = Own;
+
+    internal sealed override bool MayBeNullIn(Type actor) => DefaultState<TState>.MayBeNullIn(actor);
 
     internal sealed override void Load(IRaftCodec codec, ReadOnlyMemory<byte> state)
     {

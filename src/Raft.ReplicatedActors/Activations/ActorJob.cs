@@ -193,10 +193,7 @@ internal sealed class ActorJob(
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
         if (sequencer.IsUpgraded) actor.OnChangedField = Host.OnUnstoredField;
-        var states = Catalog.Shapes.StatesOf(Kind);
-        var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
-        var change = Changes.Of(this, state, shape, context);
-        return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
+        return IsImport ? NewState.Imported(this) : NewState.Of(this, actor, context, result);
     }
 
     /// <summary>An object with a field that refers to its state keeps that state, as long as it equals the stored one.</summary>
@@ -221,7 +218,7 @@ internal sealed class ActorJob(
     {
         try
         {
-            return Catalog.Shapes.StatesOf(Kind).Save(actor).State.Span.SequenceEqual(stored.State.Span);
+            return this.SaveState(actor).State.Span.SequenceEqual(stored.State.Span);
         }
         catch (ActorDefinitionException)
         {
@@ -241,6 +238,7 @@ internal sealed class ActorJob(
             _ => new ActorRecord(state, DatedReminders.After(this, Change))
             {
                 Revision = Change.BaseRevision + 1,
+                Rows = Change.ReplacesState() ? handled.Rows : Before?.Rows,
                 Shape = Change.HasShape ? Change.Shape : Before?.Shape ?? 0,
             },
         };

@@ -4,6 +4,7 @@ using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Reminders;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -75,6 +76,9 @@ internal sealed class CommandSequencer
     /// <summary>Thread-safe.</summary>
     public bool RecordsShapes => _store.Format >= Formats.Inboxes;
 
+    /// <summary>Whether the group has indexes and stored collections. Thread-safe.</summary>
+    public bool KeepsRows => _store.Format >= Formats.Rows;
+
     public ActivationTable Activations { get; }
 
     /// <summary>Whether the group can trust its slots after a recovery.</summary>
@@ -86,10 +90,12 @@ internal sealed class CommandSequencer
     public long NextNumber() => ++_jobs;
 
     /// <summary>Appends a decision that no handler has made.</summary>
-    public void Append(Decision decision)
+    /// <returns>Its number.</returns>
+    public long Append(Decision decision)
     {
         (decision.Term, decision.Number) = (Term.Value, NextNumber());
         _writer.Append(decision, command: null);
+        return decision.Number;
     }
 
     /// <summary>Returns the keys of the actors whose deletion is appended but not applied.</summary>
@@ -114,8 +120,9 @@ internal sealed class CommandSequencer
     {
         if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true) return null;
         var activation = Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
-        var found = timer?.Handler is { } own
-            ? (_scheduler.Catalog.Find(call.Kind)!, own)
+        var own = call.Type == OwnHandler.Importing.Name ? OwnHandler.Importing : timer?.Handler;
+        var found = own is not null && _scheduler.Catalog.Find(call.Kind) is { } kind
+            ? (kind, own)
             : _scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
         if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
@@ -206,6 +213,7 @@ internal sealed class CommandSequencer
         _scheduler.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
         if (isApplied) ActivationTimer.OnApplied(job);
+        if (isApplied && job.Change.Rows is not null) job.After!.Value.Rows!.Overlay!.OnApplied();
         if (isApplied && job.Change.Inbox?.Kept is { } kept) _scheduler.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);

@@ -3,9 +3,11 @@ using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Clients;
@@ -36,6 +38,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public IActorClient? Whole { get; init; }
 
     public ActorCatalog Catalog => catalog;
+
+    public Router Router => router;
 
     /// <summary>Whether the process has just started, so that a call goes on waiting for the other nodes.</summary>
     public Func<bool> IsStarting { get; init; } = static () => false;
@@ -95,6 +99,15 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             FilteredReads.Listing(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, prefix, Asking),
             new ListActors { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Prefix = prefix, After = after },
             cancellationToken);
+
+    public async ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken)
+    {
+        var kind = catalog.KindOf(actor);
+        if (kind.Factory.StateType != state)
+            throw new ActorDefinitionException($"The state of {kind.Name} is {kind.Factory.StateType.Name}, not {state.Name}.");
+        await AwaitLeaderAsync(slot: 0, cancellationToken).ConfigureAwait(false);
+        return new KindStates(router, catalog.Shapes.StatesOf(kind)) { Guard = (Filters, kind.Actor), Client = this };
+    }
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)
     {

@@ -2,11 +2,12 @@ using Google.Protobuf;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
+using Raft.ReplicatedActors.Search;
 
 namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
-/// Takes one watch or listing through the filters: once through the outgoing ones, and with the resulting request context
+/// Takes one watch, listing or search through the filters: once through the outgoing ones, and with the resulting request context
 /// through the incoming ones of the nodes. Thread-safe.
 /// </summary>
 internal sealed class FilteredReads
@@ -27,6 +28,13 @@ internal sealed class FilteredReads
     {
         var reads = new FilteredReads(filters, OwnHandler.Listing.Describe(actor, prefix), isWatch: false);
         return group => reads.Around(asking(group));
+    }
+
+    /// <summary>Returns what takes the queries of a search through the filters.</summary>
+    public static Func<AskGroup, AskGroup> Searching(ActorFilters filters, Type actor, SearchStates search)
+    {
+        var message = OwnHandler.Searching.Describe(actor, search.Prefix) with { Body = StateSearch.Of(search) };
+        return new FilteredReads(filters, message, isWatch: false).Around;
     }
 
     private AskGroup Around(AskGroup ask) => async (query, stop) =>

@@ -3,6 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
+using Raft.ReplicatedActors.Search;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -21,7 +22,7 @@ internal interface IActorCalls
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
-internal interface ICallSender
+internal interface ICallSender : IStateSource
 {
     /// <summary>Does what <see cref="IActorCalls.CallAsync"/> does, but returns a result with its whole answer.</summary>
     Task<Outcome> SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);

@@ -6,9 +6,13 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -16,10 +20,12 @@ namespace Raft.ReplicatedActors.Clients;
 /// The client of a process that is not a node. It learns each class of actors at its first use, without creating one, and its
 /// commands have the nodes' number of groups and version, so it can't start a group with wrong ones.
 /// </summary>
-internal sealed class RemoteActorClient : IActorClient, IDisposable
+internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposable
 {
     private readonly ConcurrentDictionary<int, Lazy<IRaftClient>> _groups = new();
     private readonly ConcurrentDictionary<Type, Lazy<KindClients>> _kinds = new();
+    private readonly ConcurrentDictionary<(Type Actor, Type State), KindStates> _states = new();
+    private readonly int _maxCommandBytes;
     private readonly string _service;
     private readonly Func<string, IRaftClient> _connect;
     private readonly Func<TimeSpan> _clock;
@@ -34,7 +40,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     /// <param name="clock">A clock of this process that never goes back.</param>
     public RemoteActorClient(string service, Func<string, IRaftClient> connect, ClientSettings settings, Func<TimeSpan> clock)
     {
-        (_service, _connect, _clock) = (service, connect, clock);
+        (_service, _connect, _clock, _maxCommandBytes) = (service, connect, clock, settings.MaxCommandBytes);
         _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
         _watches = ActorWatches.For(settings, clock, Pause.ForAsync);
         _retry = new SlotRetryOptions(settings.RequestTimeout, clock, Pause.ForAsync);
@@ -98,6 +104,18 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
 
+    public async ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken)
+    {
+        var layout = await _locator.LayoutOfAsync(StoredName.Of(actor), cancellationToken).ConfigureAwait(false);
+        return _states.GetOrAdd((actor, state), _ =>
+            new KindStates(RouterOf(layout), new StateVersions(StateCodec.Of(Codec), layout.Kind, state, [], tuples: null))
+            {
+                Guard = (Filters, actor),
+                Client = this,
+                NeedsMigration = true,
+            });
+    }
+
     public Task RaiseVersionAsync(CancellationToken cancellationToken) => throw new NotSupportedException(
         "A client does not know the version of the nodes' program. Call RaiseVersionAsync in the process of a node.");
 
@@ -150,7 +168,8 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         return new KindClients(ClientOf(slot: null), ClientOf, meter);
     }
 
-    private Router RouterOf(ActorLocation layout) => new(new GroupCount(layout.Groups), Group, _retry) { Routes = _routes };
+    private Router RouterOf(ActorLocation layout) =>
+        new(new GroupCount(layout.Groups), Group, _retry) { Routes = _routes, MaxCommandBytes = _maxCommandBytes };
 
     private string NameOf(int group) => $"{_service}-{group}";
 

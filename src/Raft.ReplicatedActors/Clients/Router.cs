@@ -16,6 +16,14 @@ internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, 
 
     public GroupCount Count => count;
 
+    public SlotRetryOptions Retry => retry;
+
+    /// <summary>The limit of a command. That of an answer is higher.</summary>
+    public int MaxCommandBytes { get; init; } = 384 << 10;
+
+    /// <summary>How many bytes fit into any message beside its other fields.</summary>
+    public int PartBytes => MaxCommandBytes / 4 * 3;
+
     /// <summary>The number of first groups.</summary>
     public int Groups => count.Value;
 
@@ -67,6 +75,34 @@ internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, 
             var (before, now) = (asked, OwnersOf(wanted));
             if (now.Length > 0 && !now.Except(before).Any()) await wait.PauseAsync(cancellationToken).ConfigureAwait(false);
             asked = now;
+        }
+
+        return answers;
+    }
+
+    /// <summary>
+    /// Like <see cref="CoverAsync"/>, but tells each group which slots it may answer for. So no slot is in two answers, even if
+    /// it moves from one group to another between them.
+    /// </summary>
+    public async Task<List<(int Group, T Answer, List<SlotRange> Slots)>> PartitionAsync<T>(
+        List<SlotRange> wanted, Func<int, List<SlotRange>, Task<(T, GroupSlots?)>> ask, CancellationToken cancellationToken)
+    {
+        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), retry.Begin());
+        while (wanted.Count > 0)
+        {
+            var shares = wanted.SelectMany(Routes.Owners.OwnersIn).GroupBy(run => run.Owner, run => run.Slots).ToArray();
+            var answered = await Task.WhenAll(shares.Select(share => ask(share.Key, [.. share]))).ConfigureAwait(false);
+            (wanted, var isUnderWay) = ([], false);
+            foreach (var (share, (answer, slots)) in shares.Zip(answered))
+            {
+                if (slots is not null) Routes.Learn(slots);
+                var (here, elsewhere) = Divide([.. share], share.Key, slots);
+                if (here.Count > 0) answers.Add((share.Key, answer, here));
+                wanted.AddRange(elsewhere);
+                isUnderWay |= OwnersOf(elsewhere).Contains(share.Key);
+            }
+
+            if (isUnderWay) await wait.PauseAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return answers;

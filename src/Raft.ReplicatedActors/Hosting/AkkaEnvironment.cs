@@ -34,6 +34,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public TimeSpan Uptime => system.Uptime;
 
+    public DateTimeOffset UtcNow => system.Scheduler.Now;
+
     public CancellationToken Stopping => _stopping.Value;
 
     public IServiceProvider Services => field ??= ServiceRuntime.ServicesOf(system);
@@ -58,6 +60,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     }
 
     public void OnHandlerFailed(Exception failure, string actor) => ActorLog.HandlerFailed(Log, failure, actor);
+
+    public void OnProjectionFailed(Exception failure, string projection) => ActorLog.ProjectionFailed(Log, failure, projection);
 
     public void OnLateWork(Exception late, string group) => ActorLog.LateWork(Log, late, group);
     public ICallSender CallsOfHandlers(ActorClient client) => client;

@@ -7,10 +7,12 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Projections;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
+using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -20,6 +22,7 @@ public sealed class ReplicatedActorsOptions
 {
     private readonly List<ActorKind> _kinds = [];
     private readonly List<Migration> _migrations = [];
+    private readonly List<NamedProjection> _projections = [];
     private readonly Dictionary<string, EffectReceiver> _receivers = new(StringComparer.Ordinal);
     private int? _groups;
 
@@ -260,6 +263,25 @@ public sealed class ReplicatedActorsOptions
             : throw new ActorDefinitionException($"The effect {name.Local} has two receivers: remove one of them.");
     }
 
+    /// <summary>Keeps a copy of the states of a class somewhere else, beginning with the actors that exist.</summary>
+    /// <typeparam name="TActor">A class that was added.</typeparam>
+    /// <typeparam name="TState">The type of its state.</typeparam>
+    /// <param name="name">Names its position, with 1 to 100 characters. Under a new name it gets all actors again.</param>
+    /// <param name="create">Returns the projection for one call, from services whose scope ends with that call.</param>
+    /// <exception cref="ActorDefinitionException">The class was not added, or the name can't be used.</exception>
+    public ReplicatedActorsOptions Project<TActor, TState>(string name, Func<IServiceProvider, IProjection<TState>> create)
+        where TActor : ReplicatedActor<TState>
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        if (name is not { Length: > 0 and <= 100 } || _projections.Exists(other => other.Name == name))
+            throw new ActorDefinitionException($"The projection '{name}' needs a name of its own, with 1 to 100 characters.");
+        if (_projections.Count == ProjectionPositions.MaxCount / 2)
+            throw new ActorDefinitionException($"A service can have {_projections.Count} projections.");
+        AddedBefore(nameof(Project), typeof(TActor)).Projections.Add(name);
+        _projections.Add(NamedProjection.Of(name, typeof(TActor), create));
+        return this;
+    }
+
     /// <summary>Returns what a process needs to run the actors of a catalog with these options.</summary>
     internal NamedActors ToActors(string name, ActorCatalog catalog) => new(name, catalog, Receivers)
     {
@@ -270,9 +292,12 @@ public sealed class ReplicatedActorsOptions
         HandlerTimeout = HandlerTimeout,
         MaxActiveActors = MaxActiveActors,
         RecentCommands = RecentCommands,
+        Projections = Projections,
     };
 
     internal bool HasActors => _kinds.Count > 0;
+
+    internal IReadOnlyList<NamedProjection> Projections => _projections;
 
     internal IReadOnlyDictionary<string, EffectReceiver> Receivers => _receivers;
 
@@ -297,6 +322,7 @@ public sealed class ReplicatedActorsOptions
 
         // A wrong [StateVersion] must stop the start, not each call.
         foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);
+        foreach (var kind in _kinds) catalog.Shapes.IndexesOf(kind);
 
         // The report at the start must know the types of effects before the first one is delivered.
         foreach (var receiver in _receivers.Values) catalog.Shapes.Of(ShapeRole.Effect, "", receiver.Effect);

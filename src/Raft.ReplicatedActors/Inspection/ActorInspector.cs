@@ -45,6 +45,9 @@ public sealed class ActorInspector
     /// <summary>The messages and reminders whose handlers have failed.</summary>
     public FailedMessages Messages => new(_catalog, _router) { NameOfSilent = IsPartial ? _names.NameOf : null };
 
+    /// <summary>Searches, exports, imports and checks the actors' states.</summary>
+    public StateInspector States => new(_catalog, _router);
+
     private bool IsPartial { get; init; }
 
     /// <summary>
@@ -64,9 +67,9 @@ public sealed class ActorInspector
         await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var asked = _calls(cancellationToken);
         int[] numbers = [.. _router.Owners];
-        var answers = await GroupPoll
-            .AskAsync(numbers, (one, late) => _kinds.OverviewOfAsync(one, ReadConsistency.Stale, late), cancellationToken)
-            .ConfigureAwait(false);
+        var answers = await GroupPoll.AskAsync(numbers, _kinds.DescribeAsync, cancellationToken).ConfigureAwait(false);
+        var byNumber = numbers.Zip(answers).Where(one => one.Second is not null)
+            .ToDictionary(one => one.First, one => one.Second!);
         GroupOverview[] groups = [.. answers.OfType<GroupOverview>()];
         string[] names = [.. numbers.Where((_, i) => answers[i] is not null).Select(_names.NameOf)];
         string[] silent = [.. numbers.Where((_, i) => answers[i] is null).Select(_names.NameOf)];
@@ -77,7 +80,10 @@ public sealed class ActorInspector
         var failed = groups.SelectMany(group => group.Inboxes).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var busiest = groups.SelectMany((group, i) => group.Busiest.Select(actor => BusyActor.Of(actor, names[i])));
         return new ActorsOverview(
-            [.. _kinds.In(groups).Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]]))],
+            [
+                .. _kinds.In(groups).Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]]))
+                    .Select(kind => DerivedOverview.Completed(kind, _catalog, byNumber)),
+            ],
             [
                 .. busiest.OrderByDescending(actor => actor.CommandsPerMinute)
                     .ThenBy(actor => actor.Name, StringComparer.Ordinal)

@@ -24,7 +24,7 @@ public sealed record ActorsOverview(
     public IReadOnlyList<string> Misread { get; init; } = [];
 
     /// <summary>
-    /// The groups that neither park messages nor record shapes yet, because a member runs an earlier release or has not answered.
+    /// The groups that lack features of this release, such as indexes, because a member runs an earlier one or has not answered.
     /// </summary>
     public IReadOnlyList<string> AwaitingUpgrade { get; init; } = [];
 
@@ -44,6 +44,12 @@ public sealed record KindOverview(
 {
     /// <summary>The messages and reminders that these actors have accepted and could not handle yet.</summary>
     public FailedMessageCounts FailedMessages { get; init; } = new(0, 0, 0, 0);
+
+    /// <summary>The indexes, ordered by their names.</summary>
+    public IReadOnlyList<IndexOverview> Indexes { get; init; } = [];
+
+    /// <summary>The projections that follow these actors.</summary>
+    public IReadOnlyList<ProjectionOverview> Projections { get; init; } = [];
 
     internal static KindOverview Of(string name, KindInGroup[] groups, KindCalls[] calls, InboxCounts[] inboxes) => new(
         name,

@@ -1,3 +1,4 @@
+using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
@@ -23,6 +24,27 @@ internal sealed class KnownKinds(ActorCatalog catalog, Router router)
         string[] kinds = [.. In(await Task.WhenAll(asked).ConfigureAwait(false))];
         if (!kinds.Contains(kind))
             throw new ActorDefinitionException($"There are no actors of the kind {kind}. There are {string.Join(", ", kinds)}.");
+    }
+
+    /// <summary>Asks any replica; and the leader too, for a moment, while an index is incomplete.</summary>
+    public async Task<GroupOverview> DescribeAsync(int group, CancellationToken stop)
+    {
+        var near = await OverviewOfAsync(group, ReadConsistency.Stale, stop).ConfigureAwait(false);
+        if (!DerivedOverview.IsBuilding(near)) return near;
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        late.CancelAfter(GroupPoll.Timeout / 4);
+        try
+        {
+            var leader = await OverviewOfAsync(group, ReadConsistency.Linearizable, late.Token).ConfigureAwait(false);
+            foreach (var own in near.Indexes)
+                own.Problem = leader.Indexes.FirstOrDefault(one => (one.Kind, one.Name) == (own.Kind, own.Name))?.Problem ?? "";
+        }
+        catch (Exception e) when (e is RaftClientException or OperationCanceledException)
+        {
+            // The overview must also show a group without a leader.
+        }
+
+        return near;
     }
 
     /// <summary>Every release with actors answers this query.</summary>

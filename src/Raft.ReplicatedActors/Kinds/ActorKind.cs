@@ -14,6 +14,7 @@ internal sealed class ActorKind
     private HandlerNames _byName;
     private DerivedEvents? _derived;
     private volatile string? _misplaced;
+    private bool _hasHadLargeState;
     private ActorKind(Type actor)
     {
         _factory = actor.IsInterface ? null : new ActorFactory(actor);
@@ -60,6 +61,9 @@ internal sealed class ActorKind
     public Func<string, string>? AffinityKey { get; set; }
 
     public RetryPolicy Retry { get; set; } = new();
+
+    /// <summary>The names of the projections that follow it.</summary>
+    public List<string> Projections { get; } = [];
 
     /// <summary>Why this process must not use the kind: it has seen an actor that its affinity key would not find.</summary>
     public string? Misplaced
@@ -112,6 +116,8 @@ internal sealed class ActorKind
     }
 
     public bool Handles(Type message) => _byType.ContainsKey(message);
+
+    public bool IsFirstLargeState() => !Interlocked.Exchange(ref _hasHadLargeState, true);
 
     /// <summary>Whether the class says that an event is gone on purpose.</summary>
     /// <param name="full">The full name of the event.</param>

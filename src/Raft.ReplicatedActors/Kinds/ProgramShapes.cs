@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Raft.ReplicatedActors.Indexes;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
@@ -12,6 +13,7 @@ namespace Raft.ReplicatedActors.Kinds;
 internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 {
     private readonly ConcurrentDictionary<ActorKind, StateVersions> _states = new();
+    private readonly ConcurrentDictionary<ActorKind, KindIndexes> _indexes = new();
     private readonly ConcurrentDictionary<MessageHandler, NamedShape> _messages = new();
     private readonly ConcurrentDictionary<(ShapeRole Role, string Kind, Type Type), NamedShape> _own = new();
 
@@ -23,6 +25,10 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 
     /// <summary>Returns the versions of a kind's state.</summary>
     public StateVersions StatesOf(ActorKind kind) => _states.GetOrAdd(kind, static (one, self) => self.NewStates(one), this);
+
+    /// <exception cref="ActorDefinitionException">An index of the kind can't be used.</exception>
+    public KindIndexes IndexesOf(ActorKind kind) =>
+        _indexes.GetOrAdd(kind, static (one, self) => new KindIndexes(one.Name, one.Factory.StateType, self.StatesOf(one)), this);
 
     public NamedShape Of(ActorKind kind, MessageHandler handler) => _messages.TryGetValue(handler, out var shape)
         ? shape
@@ -67,7 +73,9 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
     public IEnumerable<string> Misreadings(NamedShape shape, ShapeHistory history)
     {
         var (stored, kind) = (shape.Stored, catalog.Find(shape.Stored.Kind));
-        if (stored.Role == ShapeRole.Program) return [];
+
+        // The shape of a state includes those of its elements.
+        if (stored.Role is ShapeRole.Program or ShapeRole.Element) return [];
         if (stored.Role is ShapeRole.Effect or ShapeRole.Event) return MisreadingsOfValue(shape, history);
         if (kind is null) return stored.Role == ShapeRole.State ? [NoClass(shape)] : [];
         if (stored.Role == ShapeRole.State) return StatesOf(kind).Misreadings(shape, history);

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Typed;
 
@@ -55,6 +56,7 @@ internal sealed class StoredJson(JsonContracts contracts)
         if (!_seen.Add(type)) return;
         var json = contracts.Writing.GetTypeInfo(type);
         if (json.ElementType is { } element) Require(element, member);
+        if (IStoredCollection.Is(type)) RequireRows(type, member);
         if (json.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(type) is not null) return;
         var lost = Array.Find(contracts.TypeOf(type).Unstored, field => !Fields.IsPrivateReadOnly(field));
         if (Fields.IsOfDotNet(type) && json.PolymorphismOptions is null && (ReadingProblem(json) is not null || lost is not null))
@@ -85,6 +87,15 @@ internal sealed class StoredJson(JsonContracts contracts)
             var name = (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
             Require(property.PropertyType, Fields.IsOfDotNet(type) ? member : $"{type.Name}.{name}");
         }
+    }
+
+    private void RequireRows(Type collection, string member)
+    {
+        if (contracts.HasReferences)
+            throw new ActorDefinitionException(
+                $"{member} is a stored collection, whose rows can't refer to each other: remove ReferenceHandler.Preserve from "
+                + "the codec's options.");
+        Require(collection.GenericTypeArguments[^1], member);
     }
 
     private static string? ReadingProblem(JsonTypeInfo json) => EmptyObject.Read(json.Type, json.Options).Problem;

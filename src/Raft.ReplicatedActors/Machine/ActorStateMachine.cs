@@ -7,11 +7,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Handlers;
-using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;
-using Raft.ReplicatedActors.Reads;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Storage.Legacy;
 
@@ -33,7 +31,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     private readonly Restoration _restoration;
 
     /// <summary>Null unless a node runs the state machine.</summary>
-    private (HandlerScheduler Scheduler, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
+    private (HandlerScheduler Scheduler, QueryGate Queries, SlotGate Slots, ShapeWatch Shapes)? _node;
 
     /// <summary>Null unless that node leads.</summary>
     private LeaderTerm? _term;
@@ -93,6 +91,9 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
 
     /// <inheritdoc cref="ActorStore.Inboxes"/>
     public Inboxes Inboxes => _store.Inboxes;
+
+    /// <summary>The group's state, for the checks of a simulation.</summary>
+    public ActorStore Store => _store;
 
     /// <summary>The index of the newest command since this object exists.</summary>
     public LogIndex LastApplied { get; private set; }
@@ -181,7 +182,9 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         IMessage answer = parsed.QueryCase switch
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
-            ActorQuery.QueryOneofCase.Overview => reports.Overview(_term?.Upgrade.WaitsFor ?? [], _node?.Shapes.Misread ?? []),
+            ActorQuery.QueryOneofCase.Overview =>
+                reports.Overview(_term?.Upgrade.WaitsFor ?? [], _node?.Shapes.Misread ?? [], DescribeIndexes()),
+            ActorQuery.QueryOneofCase.Projection => _store.Projections.Of(parsed.Projection),
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
             ActorQuery.QueryOneofCase.Waits => _term?.WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)) ?? new(),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
@@ -194,23 +197,8 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         return answer.ToByteArray();
     }
 
-    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
-    {
-        if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
-        var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call ?? parsed.Authorize;
-        var filtered = FilteredQuery.Of(parsed, pending, node.Scheduler, node.Queries);
-        if (call is null && !node.Slots.Accepts(pending, parsed)) return true;
-        if (call is null) filtered?.Answer(Query(query));
-        if (call is null) return filtered is not null;
-        pending = filtered ?? pending;
-        if (_store.Groups == _catalog.Groups && _store.Affinity.ProblemOf(call) is { } problem) pending.Refuse(problem);
-        else if (!node.Slots.AreRepaired(pending.Cluster)) Redirects.Send(new Redirect(), pending.Refuse);
-        else if (!node.Slots.Accepts(pending, call.Kind, call.Name)) return true;
-        else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending, node.Slots.SlotOf(call.Kind, call.Name));
-        else if (parsed.Authorize is not null) node.Queries.Authorize(call, pending);
-        else node.Queries.Begin(call, pending);
-        return true;
-    }
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
+        _node?.Queries.TryBegin(query, pending, this) == true;
 
     /// <inheritdoc/>
     public IStateCapture Capture() => _store.Capture();
@@ -222,7 +210,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
         if (isFirst) _replayed.Clear();
-        if (isFirst) _node?.Polls.Release();
+        if (isFirst) _node?.Queries.Release();
         if (isFirst) _restoration.Begin();
         _store.RestoreNext(ref snapshot, isFirst, isLast);
         if (isLast) _restoration.End();
@@ -230,14 +218,12 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
 
     public void Attach(IStateMachineTurns turns)
     {
-        var scheduler = new HandlerScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
+        var scheduler = new HandlerScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes, Rows = _store.Rows };
         var shapes = new ShapeWatch(scheduler, _store.Shapes, _store.Inboxes);
-        var polls = new EventPolls(_store.Events, turns, _catalog.HasLostEvent);
-        var queries = new Queries(scheduler, _store, _maxActive) { OnTimersWanted = (kind, name) => _term?.Activate(kind, name) };
+        var slots = new SlotGate(scheduler, _store);
         _store.Shapes.IsOnlyGroup = () => _store.Groups <= 1 && _host.Group is null or 0 && _store.Slots.Moves == 0;
-        _node = (scheduler, queries, polls, new SlotGate(scheduler, _store), shapes);
+        _node = (scheduler, new QueryGate(_store, scheduler, slots, _maxActive, () => _term), slots, shapes);
         shapes.Begin();
-        _store.Events.OnPublished = _node.Value.Polls.OnPublished;
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
     }
 
@@ -249,10 +235,9 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         EndTerm();
         _restoration.Stop();
         _node?.Scheduler.Stop();
-        _node?.Queries.Clear();
+        _node?.Queries.End();
         _node?.Shapes.End();
         _host.OnInboxes([]);
-        _node?.Polls.Release();
         _replayed.Clear();
         _node = null;
     }
@@ -292,9 +277,16 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         new(LimitNames.ActorQueue, _node?.Scheduler?.LongestQueue ?? 0, CommandSequencer.MaxWaiting),
     ];
 
+    private IEnumerable<IndexInGroup> DescribeIndexes() =>
+        from kind in _catalog.Kinds
+        from index in _catalog.Shapes.IndexesOf(kind).All
+        let indexed = _store.Actors.Indexes.SeenBy(kind.Name, index.Id)
+        let problem = indexed < _store.Actors.CountOf(kind.Name) ? _term?.Indexes.ProblemOf(index) : null
+        select new IndexInGroup { Kind = kind.Name, Name = index.Name, Indexed = indexed, Problem = problem ?? "" };
+
     private void OnLeft(SlotRange slots)
     {
-        _node?.Polls.Release(slots);
+        _node?.Queries.Release(slots);
         _term?.Moves.OnLeft();
     }
 
@@ -349,6 +341,11 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
                 return Outcomes.Done(_store.Slots.IsPrepared ? Slots.ToByteArray() : default);
             case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared:
                 return _applier.Moves.Apply(context, command.Move);
+            case ActorCommand.CommandOneofCase.StartFeed when _store.Format >= Formats.Rows:
+                _store.Feeds.Start(command.StartFeed);
+                break;
+            case ActorCommand.CommandOneofCase.SaveProjection when _store.Format >= Formats.Rows:
+                return _store.Projections.Save(command.SaveProjection);
             case ActorCommand.CommandOneofCase.Compare: ComparesAt = context.Index; break;
             case ActorCommand.CommandOneofCase.Start: break;
             default: return Outcomes.Refused("The command is empty, or of a newer version.");
@@ -359,9 +356,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
 
     private void RaiseFormat(int format)
     {
-        var isUpgrade = format > _store.Format && _store.Version > 0;
+        var former = _store.Version > 0 ? _store.Format : Formats.Latest;
         _store.RaiseFormat(format);
-        if (isUpgrade) ActorLog.FormatRaised(_host.Log, _host.Name);
+        _restoration.ReportFormat(former);
+        _term?.Indexes.Review();
     }
 
     private Outcome Prepare(int group)

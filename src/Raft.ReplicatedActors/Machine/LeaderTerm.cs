@@ -7,6 +7,7 @@ using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Upgrades;
+using Raft.ReplicatedActors.Upkeep;
 
 namespace Raft.ReplicatedActors.Machine;
 
@@ -15,6 +16,8 @@ internal sealed class LeaderTerm
 {
     private readonly ActorStore _store;
     private readonly HandlerScheduler _scheduler;
+    private readonly Sweeper _sweeper;
+    private volatile bool _isOver;
 
     public LeaderTerm(ActorStore store, HandlerScheduler scheduler, SlotGate slots, IDecidingLeader leader, int maxIdle)
     {
@@ -24,6 +27,8 @@ internal sealed class LeaderTerm
         Upgrade = new LeaderUpgrade(store, leader, Sequencer, scheduler);
         Gate = new CommandGate(store, leader, scheduler.Catalog, Sequencer, Moves, Upgrade);
         Resync = new LeaderResync(store, leader, Sequencer, scheduler.Turns);
+        Indexes = new IndexBuilder(store, Sequencer, scheduler);
+        _sweeper = new Sweeper(store, Sequencer, scheduler, Indexes);
     }
 
     public LeaderUpgrade Upgrade { get; }
@@ -36,6 +41,8 @@ internal sealed class LeaderTerm
 
     public LeaderMoves Moves { get; }
 
+    public IndexBuilder Indexes { get; }
+
     public void Begin()
     {
         Moves.Begin();
@@ -44,6 +51,9 @@ internal sealed class LeaderTerm
             mayHavePredecessor: _store.LogsDecisions && CallHold.CanCall(_scheduler.Catalog),
             age => _scheduler.Turns.Post(() => Gate.CutOff(age)));
         OnReadersChanged();
+        Indexes.Review();
+        _sweeper.Begin();
+        _scheduler.Host.OnLeading(() => !_isOver);
     }
 
     public void OnReadersChanged()
@@ -57,11 +67,17 @@ internal sealed class LeaderTerm
     {
         Gate.OnArrived();
         Moves.OnArrived();
+        Indexes.Review();
+        _sweeper.Begin();
     }
 
     public void OnSettled(Decision decision, bool isApplied)
     {
-        if (Sequencer.Term.Value == decision.Term) Sequencer.OnSettled(decision.Number, isApplied);
+        if (Sequencer.Term.Value != decision.Term) return;
+        Sequencer.OnSettled(decision.Number, isApplied);
+        Indexes.OnSettled(decision.Number);
+        if (decision.Sweep is null) _sweeper.Review();
+        else _sweeper.OnSettled();
     }
 
     /// <inheritdoc cref="ActivationTimer.Activate"/>
@@ -74,6 +90,9 @@ internal sealed class LeaderTerm
 
     public void End()
     {
+        _isOver = true;
+        Indexes.End();
+        _sweeper.End();
         Sequencer.End();
         Gate.End();
         Upgrade.End();

@@ -2,6 +2,7 @@ using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Storage.Legacy;
 
@@ -15,7 +16,7 @@ internal sealed class Restoration(ActorStore store, ActorHost host, ActorCatalog
 {
     private AffinityWalk? _walk;
     private bool _isOverOldState;
-    private bool _isOverOldFormat;
+    private int _formerFormat;
 
     /// <summary>This replica's own copies that the snapshot replaces.</summary>
     private List<(string Key, ActorRecord Record)>? _ownCopies;
@@ -33,7 +34,7 @@ internal sealed class Restoration(ActorStore store, ActorHost host, ActorCatalog
     {
         Stop();
         _isOverOldState = store.Version > 0 && !store.LogsDecisions;
-        _isOverOldFormat = store.Version > 0 && store.Format == 0;
+        _formerFormat = store.Version > 0 ? store.Format : Formats.Latest;
         _ownCopies ??= ReplicaResync.Pending(store);
     }
 
@@ -46,6 +47,13 @@ internal sealed class Restoration(ActorStore store, ActorHost host, ActorCatalog
 
         // The node that is upgraded last often gets the version upgrade within the leader's snapshot.
         if (_isOverOldState && store.LogsDecisions) ActorLog.Upgraded(host.Log, host.Name);
-        if (_isOverOldFormat && store.Format > 0) ActorLog.FormatRaised(host.Log, host.Name);
+        ReportFormat(_formerFormat);
+    }
+
+    /// <summary>Logs what the group has gained since it had a format.</summary>
+    public void ReportFormat(int former)
+    {
+        if (former < Formats.Inboxes && store.Format >= Formats.Inboxes) ActorLog.FormatRaised(host.Log, host.Name);
+        if (former < Formats.Rows && store.Format >= Formats.Rows) ActorLog.RowsEnabled(host.Log, host.Name);
     }
 }

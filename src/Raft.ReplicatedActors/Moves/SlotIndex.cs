@@ -93,7 +93,8 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
         {
             if (sum.Keys > 0 && slot != sum.Slot) yield return sum;
             if (slot != sum.Slot) sum = (slot, 0, 0);
-            var bytes = store.Events.BytesOf(key) + store.Inboxes.Of(key).Bytes + (store.Actors.Find(key)?.Bytes ?? 0);
+            var actor = store.Actors.Find(key);
+            var bytes = store.Events.BytesOf(key) + store.Inboxes.Of(key).Bytes + (actor?.Bytes ?? 0) + (actor?.Rows?.Bytes ?? 0);
             sum = (slot, sum.Bytes + key.Length + bytes, sum.Keys + 1);
         }
 

@@ -11,6 +11,8 @@ internal static class ActorTables
     /// </summary>
     public const int WholeInboxes = 3;
     public const int Messages = 4;
+    public const int Elements = 5;
+    public const int Changes = 6;
     public const int Due = 64;
     public const int EventLogs = 65;
     public const int OldestEvents = 66;
@@ -18,4 +20,6 @@ internal static class ActorTables
     public const int Lanes = 68;
     public const int DueLanes = 69;
     public const int FirstIds = 70;
+    public const int Indexes = 71;
+    public const int ChangeOrder = 72;
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
@@ -30,6 +31,13 @@ internal static class Entries
         this IRaftClient group, ActorQuery query, MessageParser<T> parser, ReadConsistency consistency, CancellationToken stop)
         where T : IMessage<T> =>
         parser.ParseFrom((await group.QueryAsync(query.ToByteArray(), consistency, stop).ConfigureAwait(false)).Answer.Span);
+
+    /// <summary>Whether a change deletes its actor, or gives it another state or shape.</summary>
+    public static bool ReplacesState(this ActorChange change) =>
+        change.HasShape || change.StateCase is not (ActorChange.StateOneofCase.None or ActorChange.StateOneofCase.IsSame);
+
+    /// <inheritdoc cref="TransferPart.Id"/>
+    public static ByteString TransferIdOf(ReadOnlySpan<byte> bytes) => ByteString.CopyFrom(SHA256.HashData(bytes));
 
     /// <summary>Joins the parts of something that was too large for one entry.</summary>
     public static ReadOnlyMemory<byte> Join(IReadOnlyList<ByteString> parts)

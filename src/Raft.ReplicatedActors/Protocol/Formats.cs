@@ -9,5 +9,8 @@ internal static class Formats
     /// <summary>The group keeps failed messages in inboxes, and records the shapes of its data.</summary>
     public const int Inboxes = 1;
 
-    public const int Latest = Inboxes;
+    /// <summary>The group keeps indexes, feeds of changes, and collections by row.</summary>
+    public const int Rows = 2;
+
+    public const int Latest = Rows;
 }

@@ -7,7 +7,7 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Reads;
 
-/// <summary>A poll or a listing whose answer leaves only if the program's incoming filters allow it. Used on the turn.</summary>
+/// <summary>A poll, a listing or a search whose answer leaves only if the incoming filters allow it. Used on the turn.</summary>
 /// <param name="pending">The query.</param>
 /// <param name="filter">Runs the filters, and gives their outcome to its argument.</param>
 internal sealed class FilteredQuery(IPendingQuery pending, Action<IPendingQuery> filter) : IPendingQuery
@@ -22,12 +22,14 @@ internal sealed class FilteredQuery(IPendingQuery pending, Action<IPendingQuery>
     {
         var (name, key, handler) = query.Poll is { } poll
             ? (poll.Kind, poll.Name, OwnHandler.Watching)
+            : query.Search is { } search ? (search.Kind, search.Prefix, OwnHandler.Searching)
             : (query.List?.Kind ?? "", query.List?.Prefix ?? "", OwnHandler.Listing);
         if (!query.HasFiltered || scheduler.Host.Filters.IsEmpty || scheduler.Catalog.Find(name) is not { } kind) return null;
 
         // A refusal must not wait for an event.
         query.Poll?.Wait = 0;
         var call = new Call { Kind = name, Name = key, Type = handler.Name, Request = query.Filtered };
+        call.Message = query.Search?.ToByteString() ?? ByteString.Empty;
         return new FilteredQuery(pending, self => queries.Begin(call, self, (kind, handler)));
     }
 

@@ -76,7 +76,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         };
 
         // The state is the one at which the node may answer; later a snapshot may be half restored.
-        job.Give(store.Actors.Find(lane.Key), instance: null);
+        job.Give(store.Actors.Find(lane.Key) is { } actor ? store.Rows.Views.Open(actor) : null, instance: null);
 
         // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
         var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
@@ -106,6 +106,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void GiveBack(QueryJob job)
     {
         _pending--;
+        store.Rows.Views.Close(job.Before);
         job.Pending.Overload();
     }
 
@@ -114,7 +115,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         scheduler.OnEnded(job);
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
-        job.Pending.Answer(job.Outcome.ToByteArray());
+        if (store.Rows.Views.Close(job.Before)) job.Pending.Answer(job.Outcome.ToByteArray());
+        else job.Pending.Overload();
         if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
         if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
         else scheduler.End(job.Kept);

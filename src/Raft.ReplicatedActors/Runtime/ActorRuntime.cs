@@ -13,6 +13,7 @@ using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime.Projecting;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Storage;
 
@@ -30,6 +31,7 @@ internal sealed class ActorRuntime : ISetHost
     private readonly ConcurrentDictionary<int, CallHold> _holds = new();
     private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
     private readonly Lazy<(ActorClient Client, ActorInspector Inspector)> _access;
+    private readonly TaskCompletionSource _checked = new();
 
     /// <param name="actors">The actors.</param>
     /// <param name="process">The process.</param>
@@ -83,6 +85,7 @@ internal sealed class ActorRuntime : ISetHost
         // A process whose options don't fit its data must send nothing.
         await _groups.CheckOwnDataAsync().ConfigureAwait(false);
         _process.Run(StopOnMismatchAsync);
+        _checked.TrySetResult();
 
         // One group without a leader must not hold up the messages of the others, so nothing waits for this.
         _process.Run(client.StartAsync);
@@ -121,6 +124,7 @@ internal sealed class ActorRuntime : ISetHost
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client),
             Hold = HoldOf(number),
+            OnLeading = number == 0 ? Project : _ => { },
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = _actors.HandlerTimeout,
@@ -166,6 +170,17 @@ internal sealed class ActorRuntime : ISetHost
         _clients.GetOrAdd(group, static (number, groups) => groups.ClientOf(number), _groups);
 
     private CallHold HoldOf(int group) => _holds.GetOrAdd(group, _ => new CallHold());
+
+    private void Project(Func<bool> isLeading)
+    {
+        foreach (var projection in _actors.Projections)
+            _process.Runner.Resume(() => _process.Run(async () =>
+            {
+                await _process.WaitAsync(_checked.Task).ConfigureAwait(false);
+                var projector = new Projector(projection, Client, _process, _actors.HandlerTimeout);
+                await projector.RunAsync(isLeading).ConfigureAwait(false);
+            }));
+    }
 
     /// <summary>A process without data learns the number of groups from the leader, after its start.</summary>
     private async Task StopOnMismatchAsync()

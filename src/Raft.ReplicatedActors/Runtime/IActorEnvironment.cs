@@ -13,6 +13,8 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>Is cancelled when the process ends.</summary>
     CancellationToken Stopping { get; }
 
+    DateTimeOffset UtcNow { get; }
+
     /// <summary>Runs the handlers of all groups.</summary>
     IHandlerRunner Runner { get; }
 
@@ -31,6 +33,9 @@ internal interface IActorEnvironment : ICallerEnvironment
 
     /// <summary>A handler of an actor has thrown.</summary>
     void OnHandlerFailed(Exception failure, string actor);
+
+    /// <summary>A projection has thrown, or a state can't be read for it.</summary>
+    void OnProjectionFailed(Exception failure, string projection);
 
     /// <summary>Work has outlived its handler, and has used the actor.</summary>
     void OnLateWork(Exception late, string group);

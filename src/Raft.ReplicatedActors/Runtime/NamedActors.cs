@@ -1,5 +1,6 @@
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Projections;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Runtime;
@@ -26,6 +27,8 @@ internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyD
     public required int MaxActiveActors { get; init; }
 
     public required int RecentCommands { get; init; }
+
+    public IReadOnlyList<NamedProjection> Projections { get; init; } = [];
 
     /// <inheritdoc cref="ActorHost.LatestFormat"/>
     public int LatestFormat { get; init; } = Formats.Latest;

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Shapes;
@@ -8,6 +9,9 @@ namespace Raft.ReplicatedActors.Shapes;
 internal abstract record Migration(Type From, Type To)
 {
     public abstract bool HasWayBack { get; }
+
+    /// <summary>The program's method behind <see cref="Forward"/>.</summary>
+    public abstract MethodInfo Method { get; }
 
     /// <summary>Reads a state of the earlier type, and names the stored members that this type lacks.</summary>
     public abstract (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier);
@@ -27,6 +31,8 @@ internal sealed record Migration<TFrom, TTo>(Func<TFrom, TTo> Up, Func<TTo, TFro
     where TTo : notnull
 {
     public override bool HasWayBack => Down is not null;
+
+    public override MethodInfo Method => Up.Method;
 
     public override (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier) =>
         (codec.ReadState<TFrom>(earlier, out var unknown), (unknown as UnknownMembers)?.Names ?? []);

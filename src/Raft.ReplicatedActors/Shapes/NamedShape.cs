@@ -25,6 +25,7 @@ internal sealed class NamedShape(StoredShape stored)
     {
         ShapeRole.State => $"The stored state of {stored.Kind}",
         ShapeRole.Message => $"The message {stored.Type} to {stored.Kind}",
+        ShapeRole.Element => $"A stored element of {stored.Kind}",
         ShapeRole.Event => $"The stored event {stored.Type}",
         _ => $"The stored effect {stored.Type}",
     };
@@ -77,7 +78,8 @@ internal sealed class NamedShape(StoredShape stored)
 
     /// <summary>Returns the sentence for data of this shape that would be misread.</summary>
     /// <param name="why">A clause of a <see cref="Comparison"/>.</param>
-    public string Misread(string why) => $"{Subject} would be misread: {why}. " + (stored.Role == ShapeRole.State
+    public string Misread(string why) =>
+        $"{Subject} would be misread: {why}. " + (stored.Role is ShapeRole.State or ShapeRole.Element
         ? "Undo the change, or give the state a new [StateVersion] and a migration."
         : "Undo the change, and use a new type for the new form."
             + (stored.Role == ShapeRole.Message ? " A renamed parameter of a method keeps its name with [StoredName]." : ""));

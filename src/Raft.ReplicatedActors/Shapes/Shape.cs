@@ -75,6 +75,9 @@ internal sealed class ShapeType
     /// <summary>Whether the collection is a set.</summary>
     public bool Unique { get; set; }
 
+    /// <summary>Whether the elements of the collection may be rows.</summary>
+    public bool Rows { get; set; }
+
     /// <summary>For an enum: the numbers of its members.</summary>
     public SortedDictionary<string, decimal>? Numbers { get; set; }
 

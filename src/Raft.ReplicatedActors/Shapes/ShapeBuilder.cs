@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Typed;
 
@@ -69,7 +70,8 @@ internal sealed class ShapeBuilder
         var json = _contracts.Writing.GetTypeInfo(plain);
         var isConverted = !Fields.IsOfDotNet((converter ?? _contracts.Writing.GetTypeInfo(type).Converter).GetType())
             || !Fields.IsOfDotNet(json.Converter.GetType());
-        if (converter is null && ActorInterface.Is(plain) && _contracts.TypeOf(plain).IsReference)
+        if (converter is null && (ActorInterface.Is(plain) || IStoredCollection.Is(plain))
+            && _contracts.TypeOf(plain) is { IsReference: true } or { HasRows: true })
             return Define(json, type, converter: null, isKey: false);
         if (isConverted && !plain.IsEnum) return Shape.Any;
         var name = json.Kind == JsonTypeInfoKind.None && !plain.IsEnum
@@ -88,6 +90,7 @@ internal sealed class ShapeBuilder
         for (var i = 2; _types.ContainsKey(name) || Scalars.IsName(name) || name == Shape.Any; i++) name = $"{local}#{i}";
         var type = _types[_names[key] = name] = new ShapeType();
         if (json.Type.IsEnum) DescribeEnum(type, json.Type, declared, converter, isKey);
+        else if (IStoredCollection.Is(json.Type)) DescribeRows(type, json.Type.GenericTypeArguments);
         else if (json.Kind == JsonTypeInfoKind.None) type.Actors = [.. ActorInterface.NamesFor(json.Type)];
         else if (json.Kind == JsonTypeInfoKind.Object) DescribeObject(type, json);
         else
@@ -98,6 +101,9 @@ internal sealed class ShapeBuilder
 
         return name;
     }
+
+    private void DescribeRows(ShapeType type, Type[] arguments) =>
+        (type.Keys, type.Items, type.Rows) = (arguments is [var key, _] ? Add(key, isKey: true) : null, Add(arguments[^1]), true);
 
     private void DescribeObject(ShapeType type, JsonTypeInfo json)
     {

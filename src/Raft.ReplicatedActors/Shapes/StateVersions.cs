@@ -8,6 +8,7 @@ internal sealed class StateVersions
 {
     private readonly StateCodec _codec;
     private readonly string _kind;
+    private readonly Type _holder;
 
     /// <summary>The oldest first. Each migration leads from the shape with its index to the next.</summary>
     private readonly List<NamedShape> _shapes = [];
@@ -20,18 +21,25 @@ internal sealed class StateVersions
     /// <param name="tuples">The names of the tuples in the type of the state itself; null for none.</param>
     public StateVersions(StateCodec codec, string kind, Type state, IReadOnlyCollection<Migration> migrations, string?[]? tuples)
     {
-        (_codec, _kind) = (codec, kind);
+        (_codec, _kind, _holder) = (codec, kind, typeof(StateHolder<>).MakeGenericType(state));
         _shapes.Add(NamedShape.Of(codec, ShapeRole.State, kind, state, tuples));
         while (migrations.FirstOrDefault(one => one.To == state) is { } migration)
         {
             _migrations.Insert(0, migration);
             _shapes.Insert(0, NamedShape.Of(codec, ShapeRole.State, kind, state = migration.From));
         }
+
+        HasRows = _shapes.Exists(one => one.Shape.Types?.Values.Any(type => type.Rows) == true);
     }
 
     public NamedShape Current => _shapes[^1];
 
     public IReadOnlyList<NamedShape> Shapes => _shapes;
+
+    public IReadOnlyList<Migration> Migrations => _migrations;
+
+    /// <summary>Whether a version of the state has a stored collection.</summary>
+    public bool HasRows { get; }
 
     /// <summary>The shape of states that were written without one, as far as this program knows.</summary>
     public NamedShape First => _shapes[0].Version == 1
@@ -57,6 +65,7 @@ internal sealed class StateVersions
     public void Load(ReplicatedActor actor, ReadOnlyMemory<byte> state, ulong id, ShapeHistory history)
     {
         var index = IndexOf(id);
+        if (index >= 0 && id != _shapes[index].Id) state = InlinedRows.For(_shapes[index], state, history);
         var why = index < 0 ? NoWayFrom(NamedShape.VersionOf(id))
             : id == 0 && IsDeclared(index) ? null
             : history.FindMisreading(_shapes[index], state, id);
@@ -76,6 +85,29 @@ internal sealed class StateVersions
         }
 
         if (why is not null) throw Outcomes.Unreadable(why).ToException();
+    }
+
+    /// <summary>Reads a stored state without an object of its actor.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    public object? Read(ReadOnlyMemory<byte> state, ulong id, ShapeHistory history) => Hold(state, id, history).CurrentState;
+
+    /// <summary>Returns a stored state in the current shape, without the members that this lacks.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    public ReadOnlyMemory<byte> Rewrite(ReadOnlyMemory<byte> state, ulong id, ShapeHistory history)
+    {
+        var holder = Hold(state, id, history);
+        if (holder.CurrentState is not { } read) return state;
+        holder.Adopt(read);
+        return holder.Save(_codec);
+    }
+
+    /// <summary>Returns an object that has a stored state.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    public ReplicatedActor Hold(ReadOnlyMemory<byte> state, ulong id, ShapeHistory history)
+    {
+        var holder = (ReplicatedActor)Activator.CreateInstance(_holder)!;
+        Load(holder, state, id, history);
+        return holder;
     }
 
     /// <summary>Writes an actor's state, in the oldest version that loses nothing, so that earlier builds can read it.</summary>

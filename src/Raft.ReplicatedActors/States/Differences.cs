@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
+using Raft.ReplicatedActors.Collections;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -221,6 +222,10 @@ internal sealed class Differences(bool keepsIdentity, bool hasOptionalFields = f
 
     private string? OfCollection(StoredType? type, object value, object copy, ValuePath path)
     {
+        if (value is IStoredCollection rows && copy is IStoredCollection stored)
+            return rows.Loaded.Select(one => Find(type?.Element, one.Value, stored.ElementAt(one.Key!), path.Element(one.Key!)))
+                .FirstOrDefault(why => why is not null);
+
         var keys = KeyComparison.Of(value);
         var isView = type is { Type.IsInterface: true } && keys is { } own && type.Shape?.Ignores(own, value) != false;
         if (keys?.Comparer is { } comparer && !isView

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Raft.ReplicatedActors.Collections;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -46,7 +47,8 @@ internal sealed class JsonOutput
     {
         try
         {
-            return Write(value, json, hasOptionalFields, omitsComputed: false, out isInDoubt);
+            // A computed member may read all rows of a collection, and every command would pay for that.
+            return Write(value, json, hasOptionalFields, omitsComputed: RowScopes.IsStoring, out isInDoubt);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {

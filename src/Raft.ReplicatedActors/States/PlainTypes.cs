@@ -41,7 +41,7 @@ internal static class PlainTypes
     public static bool IsRestored(StoredType type) => type.Converter is not null ? type.IsReference : type.Json.Kind switch
     {
         _ when !IsRead(type.Json.NumberHandling ?? type.Json.Options.NumberHandling) || !NamesItsTypes(type.Json) => false,
-        JsonTypeInfoKind.None => IsScalar(type.Type),
+        JsonTypeInfoKind.None => type.HasRows || IsScalar(type.Type),
         JsonTypeInfoKind.Object => type.Type.IsAbstract || IsRestoredObject(type),
         _ => IsRestoredCollection(type) && (type.Key is not { } key || IsRestored(key)),
     };

@@ -84,6 +84,9 @@ internal sealed class StateCodec : IStateCodec
             || stored.Json.PolymorphismOptions?.DerivedTypes
                 .Any(one => one.DerivedType == value && one.TypeDiscriminator is not null) == true));
 
+    /// <summary>Returns what values of a type may contain; null unless the codec is JSON.</summary>
+    public TypeGraph? GraphOf(Type type) => _json?.GraphOf(type);
+
     /// <inheritdoc/>
     public bool IsImmutable(Type declared, object state) =>
         _json?.GraphOf(declared).IsImmutable == true || Immutability.IsDeep(state.GetType());

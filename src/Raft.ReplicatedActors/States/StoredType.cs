@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.States;
@@ -15,7 +16,8 @@ internal sealed class StoredType
     public StoredType(JsonTypeInfo json, JsonContracts contracts)
     {
         (Json, _contracts) = (json, contracts);
-        Converter = Fields.IsOfDotNet(json.Converter.GetType()) ? null : json.Converter.GetType();
+        HasRows = json.Converter.GetType().DeclaringType == typeof(StoredCollectionConverter);
+        Converter = HasRows || Fields.IsOfDotNet(json.Converter.GetType()) ? null : json.Converter.GetType();
         Shape = json.Kind == JsonTypeInfoKind.None ? null : CollectionShape.Of(json.Type);
         if (json.Kind == JsonTypeInfoKind.Dictionary)
             _entries = typeof(StoredType).GetMethod(nameof(Entries), BindingFlags.Static | BindingFlags.NonPublic)!
@@ -36,6 +38,9 @@ internal sealed class StoredType
     /// <summary>Whether it is a reference to an actor.</summary>
     public bool IsReference => Converter?.DeclaringType == typeof(ReferenceConverter);
 
+    /// <summary>Whether it is a stored collection. Only the elements that it has loaded count as its own.</summary>
+    public bool HasRows { get; }
+
     public CollectionShape? Shape { get; }
 
     /// <summary>Whether it is a set or a dictionary, whose order may differ in its copy.</summary>
@@ -49,7 +54,8 @@ internal sealed class StoredType
     public Identity Identity { get; }
 
     /// <summary>The type of a collection's elements, or of a dictionary's values; otherwise null.</summary>
-    public StoredType? Element => Json.ElementType is { } element ? field ??= _contracts.TypeOf(element) : null;
+    public StoredType? Element =>
+        (HasRows ? Type.GenericTypeArguments[^1] : Json.ElementType) is { } element ? field ??= _contracts.TypeOf(element) : null;
 
     public StoredType? Key => Json.KeyType is { } key ? _contracts.TypeOf(key) : null;
 
@@ -72,7 +78,7 @@ internal sealed class StoredType
 
     /// <summary>Returns the elements of a collection; their keys are null unless it is a dictionary.</summary>
     public IEnumerable<(object? Key, object? Value)> ElementsOf(object collection) =>
-        _entries?.Invoke(collection)
+        (HasRows ? ((IStoredCollection)collection).Loaded : _entries?.Invoke(collection))
         ?? (collection as IEnumerable ?? (IEnumerable?)Type.GetMethod(nameof(Memory<>.ToArray))?.Invoke(collection, null))?
             .Cast<object?>().Select(item => ((object?)null, item))
         ?? [];

@@ -26,8 +26,10 @@ internal sealed class TypeGraph
             || (type.IsUnordered && Below(type).Any(part => Fields.Of(part.Type).Any(IsIgnoredByProgram))));
         MayMergeEntries =
             types.Any(type => type.IsUnordered) && !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)));
+        HasRows = types.Any(type => type.HasRows);
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
+        IsValue = IsImmutable && types.All(type => type is { Element: null, Identity.IsEquality: false });
     }
 
     public StoredType Root { get; }
@@ -38,6 +40,9 @@ internal sealed class TypeGraph
     /// <inheritdoc cref="AllFields.IsOptional"/>
     public bool HasOptionalFields { get; }
 
+    /// <summary>Whether it may contain a stored collection.</summary>
+    public bool HasRows { get; }
+
     /// <summary>Whether it has a set or a dictionary, and no hook that may remove entries on purpose.</summary>
     public bool MayMergeEntries { get; }
 
@@ -46,6 +51,9 @@ internal sealed class TypeGraph
 
     /// <summary>Whether nothing can change a value that JSON has read.</summary>
     public bool IsImmutable { get; }
+
+    /// <summary>Whether it is immutable, and equals its copy.</summary>
+    public bool IsValue { get; }
 
     /// <summary>Whether two paths may lead to one value of the type, in a way that matters.</summary>
     public bool MayBeShared(StoredType type) => _shareable.Contains(type);

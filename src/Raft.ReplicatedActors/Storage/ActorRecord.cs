@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Storage;
 
@@ -15,25 +16,46 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
     /// <summary>The id of the state's shape; 0 if it was written without one.</summary>
     public ulong Shape { get; init; }
 
+    /// <summary>Its <see cref="IndexEntries"/>, which never change; null for none.</summary>
+    public string[]? Indexed { get; init; }
+
+    /// <summary>Its stored collections; null for none.</summary>
+    public ActorRows? Rows { get; init; }
+
+    /// <summary>The size of the state with the rows of its collections.</summary>
+    public long StateBytes => State.Length + (Rows?.Bytes ?? 0);
+
+    /// <summary>Differs between states that may have other index entries.</summary>
+    public ulong StateHash => XxHash3.HashToUInt64(State.Span, (long)Shape);
+
     /// <summary>The reminders of an actor of revision 0, as the log has them. None of those has a date.</summary>
     public IEnumerable<KeptReminder> KeptReminders => (Reminders ?? [])
         .Select(one => new KeptReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
 
-    /// <summary>About what the state and the reminders take in a snapshot.</summary>
-    public long Bytes => State.Length + (Reminders?.Sum(one => one.Name.Length + (one.Dated?.CalculateSize() ?? 0L)) ?? 0);
+    /// <summary>About what it takes without the rows of its collections.</summary>
+    public long Bytes => State.Length + (Reminders?.Sum(one => one.Name.Length + (one.Dated?.CalculateSize() ?? 0L)) ?? 0)
+        + IndexEntries.MemoryOf(Indexed);
 
     public static ActorRecord Of(StoredActor actor)
     {
         Reminder[]? reminders = actor.Reminders.Count == 0
             ? null
             : [.. actor.Reminders.Select(Reminder.Of)];
-        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision, Shape = actor.Shape };
+        return new ActorRecord(actor.State.Memory, reminders)
+        {
+            Revision = actor.Revision,
+            Shape = actor.Shape,
+            Indexed = IndexEntries.From(actor.IndexEntries),
+            Rows = actor.Collections.Count == 0 ? null : new ActorRows(actor.Collections),
+        };
     }
 
     public StoredActor ToStored(string key)
     {
         var actor = new StoredActor { Key = key, State = UnsafeByteOperations.UnsafeWrap(State), Revision = Revision };
         actor.Shape = Shape;
+        if (Indexed is not null) actor.IndexEntries.Add(Indexed);
+        if (Rows is not null) actor.Collections.Add(Rows.Collections);
         foreach (var one in Reminders ?? [])
             actor.Reminders.Add(new StoredReminder
             {

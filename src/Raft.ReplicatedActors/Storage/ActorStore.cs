@@ -4,6 +4,7 @@ using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Storage;
 
@@ -26,6 +27,7 @@ internal sealed class ActorStore
         Shapes = new GroupShapes(catalog.Shapes);
         Actors = new StoredActors(Tables, Shapes);
         Inboxes = new Inboxes(Tables, Actors.Due);
+        (Rows, Feeds) = (new CollectionRows(Tables, Shapes), new ChangeFeeds(Tables, Actors));
         Events = new EventLogs(Tables, key => Actors.Find(key) is not null)
         {
             OnCounted = Shapes.OnEvent,
@@ -45,9 +47,15 @@ internal sealed class ActorStore
 
     public Inboxes Inboxes { get; }
 
-    /// <summary>The size of all states, events, inboxes and reminders with a date.</summary>
+    public CollectionRows Rows { get; }
+
+    public ChangeFeeds Feeds { get; }
+
+    public ProjectionPositions Projections { get; } = new();
+
+    /// <summary>The size of all states, events, inboxes, indexes, feeds and reminders with a date.</summary>
     public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors))
-        + Events.Bytes + Inboxes.Bytes + Actors.Due.Bytes;
+        + Events.Bytes + Inboxes.Bytes + Actors.Due.Bytes + Actors.Indexes.Bytes + Feeds.Bytes;
 
     public ReceivedMessages Received { get; } = new();
 
@@ -127,7 +135,8 @@ internal sealed class ActorStore
         if (Groups == _catalog.Groups) Affinity.OnStored(kind, name, Slots.Owners);
     }
 
-    public IStateCapture Capture() => new JoinedCapture(CaptureHead(), Actors.Capture(), Events.Capture(), Inboxes.Capture());
+    public IStateCapture Capture() =>
+        new JoinedCapture(CaptureHead(), Actors.Capture(), Events.Capture(), Inboxes.Capture(), Rows.Capture(), Feeds.Capture());
 
     public IStateCapture CaptureHead() => JoinedCapture.Of(Header());
 
@@ -172,21 +181,18 @@ internal sealed class ActorStore
             throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
     }
 
-    /// <summary>Adds an actor, its events or its inbox, from a snapshot or a handoff.</summary>
+    /// <summary>Adds an actor, or another record about one, from a snapshot or a handoff.</summary>
     public void Restore(StoredActor actor)
     {
-        if (actor.Events is { } events)
-        {
-            Events.Restore(actor.Key, events);
-            return;
-        }
+        if (actor.Events is { } events) Events.Restore(actor.Key, events);
+        else if (actor.Inbox is { } inbox) Inboxes.Restore(actor.Key, inbox);
+        else if (actor.Row is { } row) Rows.Restore(row);
+        else if (actor.Change > 0) Feeds.Set(actor.Key, actor.Change);
+        else RestoreActor(actor);
+    }
 
-        if (actor.Inbox is { } inbox)
-        {
-            Inboxes.Restore(actor.Key, inbox);
-            return;
-        }
-
+    private void RestoreActor(StoredActor actor)
+    {
         var (kind, name) = ActorKey.Parse(actor.Key);
         Actors.Set(kind, actor.Key, ActorRecord.Of(actor));
         OnCreated(kind, name);
@@ -207,6 +213,9 @@ internal sealed class ActorStore
         header.Attempts.Add(Attempts.All);
         Calls.WriteTo(header);
         Events.WriteTo(header);
+        Rows.WriteTo(header);
+        Feeds.WriteTo(header);
+        header.Projections.Add(Projections.All);
         return header;
     }
 
@@ -224,5 +233,8 @@ internal sealed class ActorStore
         Attempts.Restore(header.Attempts);
         Date = header.Date;
         Events.Restore(header);
+        Rows.Restore(header);
+        Feeds.Restore(header);
+        Projections.Restore(header.Projections);
     }
 }

@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Storage.Legacy;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Storage;
 
@@ -41,6 +42,8 @@ internal sealed class DecisionApplier(
         if (decision is { Resync: not null }) return Resync(context, decision);
         if (decision is { Detach: not null }) return Detach(context, decision);
         if (decision is { Shapes.Count: > 0 }) return Record(decision.Shapes);
+        if (decision is { Indexed: { } indexed }) return Index(indexed);
+        if (decision is { Sweep: { } sweep }) return Sweep(sweep);
         var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
             || !IsInOrder(decision.Changes[^1], envelope))
@@ -87,6 +90,26 @@ internal sealed class DecisionApplier(
     private bool Record(RepeatedField<StoredShape> shapes)
     {
         for (var i = 0; i < shapes.Count; i++) store.Shapes.Record(shapes[i]);
+        return true;
+    }
+
+    /// <summary>A command that has changed a state meanwhile has brought its own entries.</summary>
+    private bool Index(IndexedActors indexed)
+    {
+        foreach (var actor in indexed.Actors)
+        {
+            var key = ActorKey.Of(indexed.Kind, actor.Name);
+            if (store.Actors.TryGetValue(ref key, out var record) && record.StateHash == actor.StateHash)
+                store.Actors.Set(indexed.Kind, key, record with { Indexed = IndexEntries.From(actor.Entries) });
+        }
+
+        return true;
+    }
+
+    private bool Sweep(SweepRows sweep)
+    {
+        if (sweep.Feed.Length > 0) store.Feeds.Stop(sweep.Feed, CollectionRows.RowsPerSweep);
+        else store.Rows.Sweep();
         return true;
     }
 
@@ -147,6 +170,13 @@ internal sealed class DecisionApplier(
         if (exists && record.Revision == 0 && record.Hash() != change.BaseHash) onReplaced([(key, record)]);
         Record(change.Shapes);
         record = Perform(context, change, Revise(change, record));
+        if (change.ReplacesState())
+        {
+            var rows = store.Rows.Apply(record.Rows, change.Rows);
+            record = record with { Indexed = IndexEntries.From(change.IndexEntries), Rows = rows };
+            if (exists || !change.IsDeleted) store.Feeds.Note(change.Kind, key);
+        }
+
         for (var i = 0; i < change.Steps.Count; i++) EndRetries(key, change.Steps[i]);
         if (change.Events is { } events) store.Events.Publish(key, events, context);
         if (change.IsDeleted)

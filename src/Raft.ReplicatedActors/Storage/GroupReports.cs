@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Storage;
 
@@ -13,13 +14,17 @@ internal sealed class GroupReports(ActorStore store)
     /// <summary>Returns the kinds of actors, and the actors with the most commands in the last minute.</summary>
     /// <param name="waitsFor">The members that hold up the upgrade to decisions, if this node leads.</param>
     /// <param name="misread">Why this build can't use some of the data.</param>
-    public GroupOverview Overview(IEnumerable<string> waitsFor, IEnumerable<string> misread)
+    /// <param name="indexes">The indexes of this build.</param>
+    public GroupOverview Overview(IEnumerable<string> waitsFor, IEnumerable<string> misread, IEnumerable<IndexInGroup> indexes)
     {
         var commands = store.Recent.PerMinute();
         var byKind = commands.ToLookup(actor => ActorKey.Parse(actor.Key).Kind, actor => actor.Value);
         var overview = new GroupOverview { LogsDecisions = store.LogsDecisions, Format = store.Format, WaitsFor = { waitsFor } };
         overview.Inboxes.Add(store.Inboxes.Counts);
         overview.Misread.Add(misread);
+        overview.Indexes.Add(indexes);
+        overview.Feeds.Add(store.Feeds.All);
+        overview.Projections.Add(store.Projections.All);
         overview.Kinds.Add(store.Actors.Kinds.Select(kind => new KindInGroup
         {
             Kind = kind.Key,
@@ -46,7 +51,7 @@ internal sealed class GroupReports(ActorStore store)
             .TakeWhile(actor => actor.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Where(actor => list.After.Length == 0 || actor.Key != after)
             .Take(list.Limit)
-            .Select(actor => new ActorInGroup { Name = ActorKey.Parse(actor.Key).Name, Bytes = actor.Record.State.Length }));
+            .Select(actor => new ActorInGroup { Name = ActorKey.Parse(actor.Key).Name, Bytes = actor.Record.StateBytes }));
         return page;
     }
 
@@ -59,7 +64,7 @@ internal sealed class GroupReports(ActorStore store)
         var description = new ActorDescription { Version = store.Version, CommandsSince = store.Recent.Since.Value };
         if (store.Actors.Find(key) is { } record)
         {
-            description.State = UnsafeByteOperations.UnsafeWrap(record.State);
+            description.State = UnsafeByteOperations.UnsafeWrap(RowPreview.Of(record, store.Rows));
             description.Reminders.Add((record.Reminders ?? []).Select(reminder => Describe(reminder, date)));
         }
 

@@ -112,7 +112,7 @@ internal sealed class GroupShapes(ProgramShapes program)
         foreach (var reminder in before?.Reminders ?? []) Count(kind, reminder.Shape, -1);
     }
 
-    /// <summary>An event has been added or dropped.</summary>
+    /// <summary>An event or an element of a collection has been added or dropped.</summary>
     public void OnEvent(ulong shape, int change)
     {
         if (shape != 0) Count(_uses, shape, change);

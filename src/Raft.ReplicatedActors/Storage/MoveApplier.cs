@@ -31,12 +31,14 @@ internal sealed class MoveApplier(ActorStore store)
         store.Calls.Export(shared, keys);
         if (store.Format >= Formats.Inboxes) data.Lanes.Add(LanesOf(context, keys));
         store.Events.Export(shared, slots);
+        store.Feeds.WriteTo(shared);
         foreach (var (key, slot) in detached.Keys.Zip(detached.Slots))
         {
             if (store.Events.Take(key, slot) is { } events) data.Actors.Add(new StoredActor { Key = key, Events = events });
             if (store.Inboxes.Take(key) is { } inbox) data.Actors.Add(new StoredActor { Key = key, Inbox = inbox });
             if (store.Actors.Find(key) is not { } record) continue;
             data.Actors.Add(record.ToStored(key));
+            data.Actors.Add(store.Rows.Take(record.Rows).Select(row => new StoredActor { Row = row }));
             store.Actors.Remove(ActorKey.Parse(key).Kind, key);
         }
 
@@ -69,7 +71,10 @@ internal sealed class MoveApplier(ActorStore store)
             ? data
             : null;
 
-    private static bool IsValid(StoredActor actor) => actor.Key.Contains('/', StringComparison.Ordinal)
+    private static bool IsValid(StoredActor actor) =>
+        (actor.Row is { } row ? row.Key.Length > CollectionHandle.IdLength : actor.Key.Contains('/', StringComparison.Ordinal))
+        && actor.Change == 0 && actor.IndexEntries.All(entry => entry.Length >= IndexEntries.IdLength)
+        && actor.Collections.All(collection => collection.Id.Length == CollectionHandle.IdLength)
         && (actor.Events is not { } log || (log.Floor is not null && log.Events.All(one => one is { Mark: { }, Event: { } })));
 
     /// <returns>The bytes of the handoff data that the group has; null if the part or the handoff data is invalid.</returns>
@@ -101,6 +106,7 @@ internal sealed class MoveApplier(ActorStore store)
         store.Attempts.Import(shared.Attempts);
         store.Calls.Import(shared, context.Time);
         store.Events.Import(shared);
+        foreach (var feed in shared.Feeds.Where(feed => feed.IsOn)) store.Feeds.Start(feed.Kind);
         foreach (var shape in shared.Shapes) store.Shapes.Record(shape);
         foreach (var actor in data.Actors)
         {

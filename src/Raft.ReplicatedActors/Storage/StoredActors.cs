@@ -13,7 +13,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     private static readonly RowFormat<ActorRecord> Format = new(
         static (row, key, record) => SnapshotRecords.Write(row, record.ToStored(key)),
         static row => ActorRecord.Of(SnapshotRecords.Read(StoredActor.Parser, row)),
-        static record => record.Reminders is null ? record.State.Length : record.Bytes);
+        static record => record.Bytes);
 
     private readonly StoredMap<ActorRecord> _actors = tables.Add(ActorTables.Actors, Format);
     private readonly Dictionary<string, KindSum> _kinds = new(StringComparer.Ordinal);
@@ -25,6 +25,12 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     public IReadOnlyDictionary<string, KindSum> Kinds => _kinds;
 
     public DueActors Due { get; } = new(tables);
+
+    public IndexRows Indexes { get; } = new(tables);
+
+    public long CountOf(string kind) => _kinds.GetValueOrDefault(kind).Actors;
+
+    public IEnumerable<(string Key, ActorRecord Record)> In(KeyRange range) => _actors.In(range);
 
     /// <summary>The actors from a key on, ordered by their keys.</summary>
     public IEnumerable<(string Key, ActorRecord Record)> From(string first) => _actors.In(new KeyRange(first));
@@ -48,9 +54,10 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     {
         var former = Subtract(kind, key);
         Due.Replace(key, former?.Reminders, record.Reminders);
+        Indexes.Replace(kind, key, former?.Indexed, record.Indexed);
         shapes.OnReplaced(kind, former, record);
         ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds, kind, out _);
-        sum = new KindSum(sum.Actors + 1, sum.Bytes + record.State.Length);
+        sum = new KindSum(sum.Actors + 1, sum.Bytes + record.StateBytes);
         _actors.Set(key, record);
     }
 
@@ -58,6 +65,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     {
         var former = Subtract(kind, key);
         Due.Replace(key, former?.Reminders, after: null);
+        Indexes.Replace(kind, key, former?.Indexed, after: null);
         shapes.OnReplaced(kind, former, after: null);
         _actors.Remove(key);
     }
@@ -66,6 +74,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     {
         foreach (var (kind, sum) in _kinds) (totals[$"actors of {kind}"], totals[$"bytes of {kind}"]) = (sum.Actors, sum.Bytes);
         totals["reminder bytes"] = Due.Bytes;
+        Indexes.Summarize(totals);
     }
 
     public void Resume(Totals totals)
@@ -73,6 +82,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
         _kinds.Clear();
         foreach (var (kind, actors) in totals.Under("actors of ")) _kinds[kind] = new KindSum(actors, totals[$"bytes of {kind}"]);
         Due.Bytes = totals["reminder bytes"];
+        Indexes.Resume(totals);
     }
 
     /// <inheritdoc cref="StoredMap{TValue}.Capture"/>
@@ -83,7 +93,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
     {
         if (_actors.Find(key) is not { } former) return null;
         ref var sum = ref CollectionsMarshal.GetValueRefOrNullRef(_kinds, kind);
-        sum = new KindSum(sum.Actors - 1, sum.Bytes - former.State.Length);
+        sum = new KindSum(sum.Actors - 1, sum.Bytes - former.StateBytes);
         if (sum.Actors == 0) _kinds.Remove(kind);
         return former;
     }

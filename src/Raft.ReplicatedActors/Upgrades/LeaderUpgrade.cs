@@ -27,6 +27,7 @@ internal sealed class LeaderUpgrade(
 
     private readonly TimeSpan _began = scheduler.Turns.Now;
     private Appended _appended;
+    private int _appendedFormat;
     private bool _hasReviewedShapes;
     private IDisposable? _report;
     private IDisposable? _comparison;
@@ -103,8 +104,8 @@ internal sealed class LeaderUpgrade(
 
     private void RaiseFormat()
     {
-        if (_appended == Appended.Format || store.Format >= Format) return;
-        _appended = Appended.Format;
+        if (Math.Max(_appendedFormat, store.Format) >= Format) return;
+        (_appended, _appendedFormat) = (Appended.Format, Format);
         leader.Append(StopOfEarlierReleases(store.Groups, Format).ToByteArray());
     }
 

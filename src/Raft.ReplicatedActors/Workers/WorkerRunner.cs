@@ -1,4 +1,5 @@
 using Raft.Actors.Stacks;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.ReplicatedActors.Workers;
@@ -12,6 +13,8 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
 
     /// <summary>One such handler may be an accident. With more, the actor's callers would use up all threads.</summary>
     private const int MaxStuckPerActor = 2;
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<string, int> _stuck = new(StringComparer.Ordinal);
     private volatile bool _hasStuck;
@@ -32,6 +35,21 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
     }
 
     public void Resume(Action action) => Pool.Enqueue(new Resumption(this, action));
+
+    public T? WaitFor<T>(IStateMachineTurns turns, Func<T?> read, Func<bool> isOver)
+        where T : class
+    {
+        var result = new TaskCompletionSource<T?>();
+        turns.Post(() => result.SetResult(read()));
+
+        // A node that has stopped has no more turns.
+        while (!result.Task.Wait(LookInterval))
+        {
+            if (isOver()) return null;
+        }
+
+        return result.Task.Result;
+    }
 
     public string? RefusalFor(string key)
     {

@@ -9,6 +9,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
 using Raft.Simulation.Clusters;
@@ -55,6 +56,8 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public TimeSpan Uptime => Now - _began;
 
+    public DateTimeOffset UtcNow => _world.System.Scheduler.Now;
+
     /// <summary>A simulated process is killed, and nothing in it runs again.</summary>
     public CancellationToken Stopping => CancellationToken.None;
 
@@ -96,6 +99,8 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public void OnHandlerFailed(Exception failure, string actor) => _workload.OnFailure(failure, actor);
 
+    public void OnProjectionFailed(Exception failure, string projection) => _workload.OnFailure(failure, projection);
+
     public void OnLateWork(Exception late, string group) => _workload.OnFailure(late, group);
 
     /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
@@ -129,6 +134,9 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     }
 
     public Task<ActorWaits> GetWaitsAsync(string key) => Client.GetWaitsAsync(key);
+
+    public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
+        Client.StatesOfAsync(actor, state, cancellationToken);
 
     public void Dispose() => _meter?.Dispose();
 

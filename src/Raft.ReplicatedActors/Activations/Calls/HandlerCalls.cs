@@ -6,12 +6,13 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Search;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>The calls of one asynchronous handler to other actors. Thread-safe.</summary>
 /// <param name="job">The handler's job.</param>
-internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
+internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, IStateSource
 {
     /// <summary>The number of actors that can wait for each other in a row.</summary>
     public const int MaxChain = 32;
@@ -68,6 +69,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => Outside.ListAsync<TActor>(prefix, after, Or(cancellationToken));
+
+    public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
+        job.Host.Calls().StatesOfAsync(actor, state, cancellationToken);
 
     public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
         throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");

@@ -47,7 +47,7 @@ internal static class ShapeRecorder
     public static string NoVersionsYet(string kind) =>
         $"{kind} has a [StateVersion], which its group can store only once all members run this release and have been reached.";
 
-    private static void Add(ActorJob job, ActorChange change, ulong id)
+    public static void Add(ActorJob job, ActorChange change, ulong id)
     {
         if (id == 0 || job.Scheduler.Shapes.History.Find(id) is not null || change.Shapes.Any(shape => shape.Id == id)) return;
         var own = job.Catalog.Shapes.Find(id)!;

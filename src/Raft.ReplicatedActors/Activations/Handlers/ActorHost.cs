@@ -60,6 +60,11 @@ internal sealed record ActorHost
     /// <summary>Takes slots that have left the group to their target, without blocking; null if no slots can move.</summary>
     public Action<SlotHandoff>? SendHandoff { get; init; }
 
+    /// <summary>
+    /// Learns that a term of this node begins, and gets a thread-safe test whether it lasts. It does not block.
+    /// </summary>
+    public Action<Func<bool>> OnLeading { get; init; } = _ => { };
+
     /// <summary>What the process knows of the owners of slots; null if no slots can move.</summary>
     public SlotRoutes? Routes { get; init; }
 

@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
@@ -10,4 +11,7 @@ internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = n
 {
     /// <summary>The type and the message of an exception, which callers are not told; null if there was none.</summary>
     public string? Error { get; init; }
+
+    /// <summary>The stored collections of that state; null for none.</summary>
+    public ActorRows? Rows { get; init; }
 }

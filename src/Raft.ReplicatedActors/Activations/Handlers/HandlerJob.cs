@@ -4,8 +4,10 @@ using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Rows;
 using Raft.ReplicatedActors.Activations.Subscriptions;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
@@ -26,7 +28,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
 internal abstract class HandlerJob(
     HandlerScheduler scheduler, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
-    : IHandlerScope
+    : IHandlerScope, IHasRows
 {
     private const int Open = 0;
     private const int Returned = 1;
@@ -39,6 +41,7 @@ internal abstract class HandlerJob(
     private volatile bool _hasBegun;
     private CancellationTokenSource? _cancellation;
     private HandlerCalls? _calls;
+    private RowSession? _rows;
     private ActorInstance? _given;
     private ActorContext? _context;
     private volatile bool _isActivating;
@@ -131,6 +134,15 @@ internal abstract class HandlerJob(
     /// <summary>The actor that the handler sees; null if it does not exist.</summary>
     public ActorRecord? Before { get; private set; }
 
+    public RowSession Rows => _rows ??= new RowSession(scheduler, Kind, Before, this);
+
+    IRowScope IHasRows.Rows => Rows;
+
+    public bool MayHaveRows => _rows is not null || Before?.Rows is not null;
+
+    /// <summary>Whether an operator gives the actor a state. That meets neither filters nor the actor's activation.</summary>
+    public bool IsImport => found?.Handler == OwnHandler.Importing;
+
     /// <summary>Whether the runner has called <see cref="Run"/>.</summary>
     public bool HasBegun => _hasBegun;
 
@@ -200,7 +212,7 @@ internal abstract class HandlerJob(
             return null;
         }
 
-        if (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this))
+        if (!IsImport && (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this)))
             return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
         var outer = RequestContext.Exchange(null);
@@ -258,6 +270,10 @@ internal abstract class HandlerJob(
 
     public abstract CommandContext NewCommandContext();
 
+    public void DiscardRows() => _rows = null;
+
+    public Action BeginPause() => Host.Runner.BeginPause();
+
     public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
 
     public bool HasSubscriber(long id) => Subscribers.Has(this, id);
@@ -274,8 +290,7 @@ internal abstract class HandlerJob(
 
     /// <summary>Gives an object the state that the handler must see.</summary>
     /// <exception cref="ActorFailedException">This build can't read it.</exception>
-    protected virtual void Load(ActorInstance instance, ActorRecord stored) =>
-        scheduler.Catalog.Shapes.StatesOf(Kind).Load(instance.Actor, stored.State, stored.Shape, scheduler.Shapes.History);
+    protected virtual void Load(ActorInstance instance, ActorRecord stored) => this.LoadState(instance.Actor, stored);
 
     private async Task RunAsync(ActorInstance? instance)
     {
@@ -382,7 +397,7 @@ internal abstract class HandlerJob(
     private void Return(Handled handled, ActorInstance? instance)
     {
         if (!IsAbandoned) instance?.Actor.Enter(null);
-        var next = instance is null || IsAbandoned ? null
+        var next = instance is null || IsAbandoned || IsImport ? null
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null
             : Undo(handled.Outcome, instance);

@@ -5,6 +5,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
@@ -22,12 +23,20 @@ internal sealed class HandlerScheduler(
     private readonly Dictionary<HandlerJob, TimeSpan> _running = [];
     private IDisposable? _timer;
     private TimeSpan _timerSetAt;
+    private volatile bool _isStopped;
 
     public ActorCatalog Catalog => catalog;
 
     public ActorHost Host => host;
 
     public GroupShapes Shapes { get; init; } = new(catalog.Shapes);
+
+    public CollectionRows Rows { get; init; } = null!;
+
+    public Transfers Transfers { get; } = new(turns);
+
+    /// <summary>Thread-safe.</summary>
+    public bool IsStopped => _isStopped;
 
     /// <summary>The queues of actors that are measured, as a set. Any thread may read their lengths.</summary>
     public ConcurrentDictionary<ICollection, bool> LongQueues { get; } = new(concurrencyLevel: 1, capacity: 1);
@@ -84,6 +93,7 @@ internal sealed class HandlerScheduler(
     /// <summary>The state machine's actor stops.</summary>
     public void Stop()
     {
+        _isStopped = true;
         _timer?.Dispose();
         foreach (var job in _running.Keys.ToArray()) job.Abandon("The node has stopped.");
         _running.Clear();

@@ -1,3 +1,5 @@
+using Raft.Actors.StateMachines;
+
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
 /// <summary>
@@ -23,4 +25,11 @@ internal interface IHandlerRunner
     /// <summary>The calling handler pauses around a call. A simulation must know what it waits for.</summary>
     /// <returns>Ends the pause.</returns>
     Action BeginPause() => static () => { };
+
+    /// <summary>
+    /// Blocks the user's code until a function has run on the turn. A runner with only one thread just calls it.
+    /// </summary>
+    /// <returns>Null if the wait is over first.</returns>
+    T? WaitFor<T>(IStateMachineTurns turns, Func<T?> read, Func<bool> isOver)
+        where T : class => read();
 }

@@ -48,12 +48,11 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
     /// <summary>Another build may have written the stored bytes, so they are compared as this one writes them.</summary>
     private static bool HasChangedState(HandlerJob job, ReplicatedActor actor)
     {
-        var states = job.Catalog.Shapes.StatesOf(job.Kind);
-        if (job.Before is not { } before) return actor.CurrentState is not null && !IsNew(job, states.Save(actor).State);
-        var now = states.Save(actor).State;
+        if (job.Before is not { } before) return actor.CurrentState is not null && !IsNew(job, job.SaveState(actor).State);
+        var now = job.SaveState(actor).State;
         if (now.Span.SequenceEqual(before.State.Span)) return false;
-        states.Load(actor, before.State, before.Shape, job.Scheduler.Shapes.History);
-        return !now.Span.SequenceEqual(states.Save(actor).State.Span);
+        job.LoadState(actor, before);
+        return !now.Span.SequenceEqual(job.SaveState(actor).State.Span);
     }
 
     private static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
@@ -61,7 +60,7 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
         var blank = job.Kind.Factory.Create(job.Host.Services);
         try
         {
-            return job.Catalog.Shapes.StatesOf(job.Kind).Save(blank.Actor).State.Span.SequenceEqual(state.Span);
+            return job.SaveState(blank.Actor).State.Span.SequenceEqual(state.Span);
         }
         finally
         {

@@ -1,0 +1,133 @@
+using System.Buffers.Text;
+using System.IO.Hashing;
+using System.Text;
+using Google.Protobuf;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Storage.Rows;
+
+namespace Raft.ReplicatedActors.Activations.Rows;
+
+/// <summary>
+/// The rows of one actor for code that runs away from the turn, and the changes that it makes. The tables belong to the turn, so
+/// each read waits for that.
+/// </summary>
+/// <param name="scheduler">Has the group's rows.</param>
+/// <param name="kind">The actor's kind.</param>
+/// <param name="actor">The actor; null if it does not exist.</param>
+/// <param name="job">The handler; null for other readers.</param>
+internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, ActorRecord? actor, HandlerJob? job) : IRowScope
+{
+    /// <summary>The number of elements that one command can change.</summary>
+    public const int MaxRows = 2_000_000;
+
+    private readonly StateCodec _codec = StateCodec.Of(scheduler.Catalog.Codec);
+    private readonly RowOverlay _changes = new(actor?.Rows?.Overlay);
+
+    /// <summary>The stamps that each collection has had since the start.</summary>
+    private readonly Dictionary<string, (long First, long Last)> _stamps = StampsOf(actor);
+    private int _created;
+
+    public bool KeepsChanges => job is { IsQuery: false };
+
+    public bool HasNewShape => actor?.Shape != scheduler.Catalog.Shapes.StatesOf(kind).Current.Id;
+
+    public bool Has(CollectionHandle handle) =>
+        _stamps.TryGetValue(handle.Id, out var stamps) && stamps.First <= handle.Stamp && handle.Stamp <= stamps.Last;
+
+    public RowPage Read(KeyRange range, int count) =>
+        scheduler.Host.Runner.WaitFor(scheduler.Turns, () => ReadOnTurn(range, count), IsOver)
+        ?? throw new ActorFailedException($"The rows of {kind.Name} can't be read any more: their handler or node has ended.");
+
+    public T Decode<T>(ElementRow row, out object? unknown)
+    {
+        var shape = ShapeOf<T>();
+        if (scheduler.Shapes.History.FindMisreading(shape, row.Value.Memory, row.Shape) is { } why)
+            throw Outcomes.Unreadable(why).ToException();
+        var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
+        _codec.RequireWhole(row.Value.Memory, element);
+        return element;
+    }
+
+    /// <summary>A collection within an element is a part of its row.</summary>
+    public ElementRow Encode<T>(T element, object? unknown)
+    {
+        using var inline = RowScopes.Enter(this);
+        var value = _codec.WriteState(element, unknown);
+        return new ElementRow { Value = UnsafeByteOperations.UnsafeWrap(value), Shape = ShapeOf<T>().Id };
+    }
+
+    public bool IsValue<T>() => _codec.GraphOf(typeof(T))!.IsValue;
+
+    /// <summary>No other job has this group, term and number. The text needs no escapes in JSON.</summary>
+    public string NewId()
+    {
+        var own = (ActorJob)job!;
+        var origin = $"{own.Sequencer.Source} {own.Sequencer.Term.Value} {own.Number} {actor?.Revision} {++_created} {own.Key}";
+        return Base64Url.EncodeToString(XxHash128.Hash(Encoding.UTF8.GetBytes(origin)))[..CollectionHandle.IdLength];
+    }
+
+    public void Write(CollectionHandle handle, IEnumerable<ElementRow> rows)
+    {
+        var stamps = _stamps.GetValueOrDefault(handle.Id);
+        _stamps[handle.Id] = stamps.Last + 1 == handle.Stamp ? (stamps.First, handle.Stamp) : throw Shared();
+        foreach (var row in rows) _changes.Rows.Set(row.Key, row, out _);
+    }
+
+    /// <summary>Returns the collections that a new state has, and their changes; null if it has none.</summary>
+    /// <exception cref="ActorDefinitionException">The changes are too large, or the state has a collection twice.</exception>
+    public RowChanges? ChangesFor(ReadOnlyMemory<byte> state)
+    {
+        if (_stamps.Count == 0 || CollectionHandle.In(state.Span, _stamps.ContainsKey) is not [_, ..] found) return null;
+        var (changes, ids) = (new RowChanges(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var (_, handle) in found)
+            changes.Collections.Add(ids.Add(handle.Id) && handle.Stamp == _stamps[handle.Id].Last ? handle.Id : throw Shared());
+        changes.Rows.Add(
+            _changes.Rows.From("").Where(row => ids.Contains(row.Key[..CollectionHandle.IdLength])).Select(row => row.Value));
+        if (changes.Rows.Count > MaxRows)
+            throw new ActorDefinitionException(
+                $"{kind.Name} would change {changes.Rows.Count} elements, and one command can change {MaxRows}; its state is "
+                + "unchanged. Spread the work over several commands.");
+        return changes.Rows.Sum(row => (long)row.Value.Length + row.Name.Length) <= Changes.MaxBytes
+            ? changes
+            : throw Changes.TooLarge((ActorJob)job!);
+    }
+
+    /// <summary>Returns the collections that the actor's next handler sees, before these changes are applied.</summary>
+    public ActorRows After(RowChanges changes) =>
+        new([.. changes.Collections.Select(id => new CollectionSize { Id = id })]) { Overlay = _changes };
+
+    private static Dictionary<string, (long, long)> StampsOf(ActorRecord? actor) => actor is { Rows: { } rows } stored
+        ? CollectionHandle.In(stored.State.Span, rows.Collections.Select(one => one.Id).ToHashSet().Contains)
+            .ToDictionary(one => one.Handle.Id, one => (one.Handle.Stamp, one.Handle.Stamp))
+        : [];
+
+    private bool IsOver() => scheduler.IsStopped || job is { IsEnded: true };
+
+    private NamedShape ShapeOf<T>() => scheduler.Catalog.Shapes.Of(ShapeRole.Element, kind.Name, typeof(T));
+
+    private ActorDefinitionException Shared() =>
+        new($"The state of {kind.Name} would have one stored collection in two places: keep it in one, or store a copy.");
+
+    private RowPage? ReadOnTurn(KeyRange range, int count)
+    {
+        try
+        {
+            return IsOver() || _changes.Older is { IsLost: true } ? null : scheduler.Rows.Read(range, count, _changes);
+        }
+        catch (StateLostException lost)
+        {
+            // The handler could catch it. This stops the node before the turn hears of the handler's end.
+            scheduler.Turns.Post(() => throw lost);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.Typed;
+
+namespace Raft.ReplicatedActors.Clients.Searching;
+
+/// <summary>
+/// Searches the states of one kind, and merges what the groups answer. If slots have left a group since its last page, their new
+/// owner goes on from the same position. Thread-safe.
+/// </summary>
+/// <param name="router">Reaches the groups.</param>
+/// <param name="versions">Reads the states.</param>
+internal sealed class KindStates(Router router, StateVersions versions) : IKindStates
+{
+    private const int MinPage = 16;
+    private const int FirstPage = 64;
+    private const int MaxPage = 512;
+
+    /// <summary>A history keeps its comparisons, so the states of a page share one.</summary>
+    private static readonly ConditionalWeakTable<StatePage, ShapeHistory> Histories = [];
+
+    /// <summary>The filters of the program, and the actors' class for them; null for the library's own reads.</summary>
+    public (ActorFilters Filters, Type Actor)? Guard { get; init; }
+
+    /// <summary>The client of the references in the states.</summary>
+    public IActorClient? Client { get; init; }
+
+    /// <inheritdoc cref="SearchStates.NeedsMigration"/>
+    public bool NeedsMigration { get; init; }
+
+    public string Kind => versions.Current.Stored.Kind;
+
+    public ulong Shape => versions.Current.Id;
+
+    public async IAsyncEnumerable<StateMatch> FindAsync(
+        SearchStates search, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
+        var (pages, sign) = (PagesOf(search = Completed(search)), search.IsDescending ? -1 : 1);
+        var open = new PriorityQueue<Cursor, string>(Comparer<string>.Create((a, b) => sign * string.CompareOrdinal(a, b)));
+
+        // A loop that raises the values which it has found would meet its actors again, and without an end.
+        var seen = search is { Index.Length: > 0, Mode: SearchMode.States } ? new HashSet<UInt128>() : null;
+        var wanted = Math.Min(search.Limit > 0 ? search.Limit : FirstPage, MaxPage);
+        var share = Math.Min(wanted, Math.Max(MinPage, 2 * wanted / router.Owners.Count()));
+        await FetchAsync([SlotRange.All(router.Groups)], search.After, share).ConfigureAwait(false);
+        while (open.TryDequeue(out var cursor, out _))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (cursor.Next == cursor.Page.States.Count)
+            {
+                await FetchAsync(cursor.Slots, cursor.Page.Rest, Math.Min(4 * cursor.Limit, MaxPage)).ConfigureAwait(false);
+                continue;
+            }
+
+            var found = cursor.Page.States[cursor.Next];
+            if (seen?.Add(XxHash128.HashToUInt128(MemoryMarshal.AsBytes(found.Name.AsSpan()))) != false)
+                yield return new StateMatch(found, cursor.Page);
+            Enqueue(cursor with { Next = cursor.Next + 1 });
+        }
+
+        async Task FetchAsync(List<SlotRange> slots, string after, int limit)
+        {
+            (search.After, search.Limit) = (after, limit);
+            foreach (var (_, page, here) in await pages.CoverAsync(search, slots, cancellationToken).ConfigureAwait(false))
+            {
+                search.IndexId = page.IndexId;
+                Enqueue(new Cursor(page, here, limit, Next: 0));
+            }
+        }
+
+        void Enqueue(Cursor cursor)
+        {
+            var position = cursor.Next < cursor.Page.States.Count ? cursor.Page.States[cursor.Next].Position : cursor.Page.Rest;
+            if (position.Length > 0) open.Enqueue(cursor, position);
+        }
+    }
+
+    public async Task<long> CountAsync(SearchStates search, CancellationToken cancellationToken)
+    {
+        await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
+        var (pages, count) = (PagesOf(search = Completed(search)), 0L);
+        var open = new Queue<(List<SlotRange> Slots, string After)>([([SlotRange.All(router.Groups)], "")]);
+        while (open.TryDequeue(out var next))
+        {
+            (search.Mode, search.After) = (SearchMode.Count, next.After);
+            foreach (var (_, page, here) in await pages.CoverAsync(search, next.Slots, cancellationToken).ConfigureAwait(false))
+            {
+                (count, search.IndexId) = (count + page.Count, page.IndexId);
+                if (page.Rest.Length > 0) open.Enqueue((here, page.Rest));
+            }
+        }
+
+        return count;
+    }
+
+    /// <summary>Gets one page of one group.</summary>
+    public Task<StatePage> AskAsync(int group, SearchStates search, CancellationToken stop) =>
+        PagesOf(search).AskAsync(group, Completed(search), stop);
+
+    /// <summary>Gets an actor from the group that has its slot; null if it does not exist.</summary>
+    public async Task<StateMatch?> FindAsync(string name, int slot, bool omitsRows, CancellationToken stop)
+    {
+        var search = Completed(new SearchStates { Prefix = name, IsExact = true, Limit = 1, OmitsRows = omitsRows });
+        var pages = await PagesOf(search).CoverAsync(search, [new SlotRange(slot, slot + 1)], stop).ConfigureAwait(false);
+        return pages[0].Page is { States: [var found] } page ? new StateMatch(found, page) : null;
+    }
+
+    public object? Read(StateMatch match) => Use(match, versions.Read);
+
+    /// <inheritdoc cref="StateVersions.Rewrite"/>
+    public ReadOnlyMemory<byte> Rewrite(StateMatch match) => Use(match, versions.Rewrite);
+
+    private T Use<T>(StateMatch match, Func<ReadOnlyMemory<byte>, ulong, ShapeHistory, T> read)
+    {
+        var (found, outer) = (match.Found, ReferenceConverter.Exchange(Client));
+        try
+        {
+            return found.Problem.Length > 0
+                ? throw new ActorFailedException(found.Problem)
+                : read(found.State.Memory, found.Shape, found.Shape == Shape ? ShapeHistory.Empty : HistoryOf(match.Page));
+        }
+        catch (ActorFailedException e)
+        {
+            throw new ActorFailedException($"{ActorKey.Of(Kind, found.Name)} can't be read. {e.Message}", e);
+        }
+        finally
+        {
+            ReferenceConverter.Exchange(outer);
+        }
+    }
+
+    private static ShapeHistory HistoryOf(StatePage page) => Histories.GetValue(
+        page, static one => new(one.Shapes.ToImmutableDictionary(shape => shape.Id, shape => new NamedShape(shape))));
+
+    private SearchStates Completed(SearchStates search) =>
+        new(search) { Kind = Kind, Shape = Shape, NeedsMigration = NeedsMigration };
+
+    private StatePages PagesOf(SearchStates search) =>
+        new(router, Guard is var (filters, actor) ? FilteredReads.Searching(filters, actor, search) : null);
+
+    private readonly record struct Cursor(StatePage Page, List<SlotRange> Slots, int Limit, int Next);
+}

@@ -1,0 +1,94 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients.Searching;
+
+/// <summary>
+/// Gets the pages of one search from the groups: whole, however large they are, and only from complete indexes.
+/// </summary>
+/// <param name="router">Reaches the groups.</param>
+/// <param name="filter">Takes a query through the filters; null for none.</param>
+internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Gets the next page of each group that has some of the slots.</summary>
+    public async Task<List<(int Group, StatePage Page, List<SlotRange> Slots)>> CoverAsync(
+        SearchStates search, List<SlotRange> slots, CancellationToken stop)
+    {
+        async Task<(StatePage, GroupSlots?)> AskForAsync(int group, List<SlotRange> wanted)
+        {
+            var own = new SearchStates(search) { Slots = { wanted.Select(range => range.ToSpan()) } };
+            var page = await AskAsync(group, own, stop).ConfigureAwait(false);
+            return (page, page.Slots);
+        }
+
+        var endPause = RunningHandler.Current?.BeginPause();
+        try
+        {
+            for (var began = router.Retry.Clock(); ;)
+            {
+                var pages = await router.PartitionAsync(slots, AskForAsync, stop).ConfigureAwait(false);
+                if (pages.TrueForAll(one => one.Answer.IndexId == pages[0].Answer.IndexId)) return pages;
+                var why = $"A deploy changes the index {search.Kind}.{search.Index}, and has not reached all leaders yet.";
+                await WaitAsync(began, why, stop).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            endPause?.Invoke();
+        }
+    }
+
+    /// <param name="group">The group.</param>
+    /// <param name="search">The search, which this completes.</param>
+    /// <param name="stop">Stops waiting.</param>
+    public async Task<StatePage> AskAsync(int group, SearchStates search, CancellationToken stop)
+    {
+        (search.Groups, search.MaxBytes) = (router.Groups, router.PartBytes);
+        var (query, ask) = (new ActorQuery { Search = search }.ToByteArray(), filter?.Invoke(Asking(group)) ?? Asking(group));
+        for (var began = router.Retry.Clock(); ;)
+        {
+            var page = StatePage.Parser.ParseFrom((await ask(query, stop).ConfigureAwait(false)).Span);
+            if (page.Part is { } first) page = await JoinAsync(group, first, stop).ConfigureAwait(false);
+            if (page.Invalid.Length > 0) throw new ArgumentException(page.Invalid);
+            if (page.Blocked.Length > 0) throw new ActorFailedException(page.Blocked);
+            if (page.Unready.Length == 0) return page;
+            await WaitAsync(began, page.Unready, stop).ConfigureAwait(false);
+        }
+    }
+
+    private AskGroup Asking(int group) => async (query, stop) =>
+    {
+        try
+        {
+            var asked = router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop);
+            return (await asked.ConfigureAwait(false)).Answer;
+        }
+        catch (RequestRefusedException e)
+        {
+            throw new RequestRefusedException($"Group {group} can't be searched; it may run an earlier release. {e.Message}");
+        }
+    };
+
+    private async Task<StatePage> JoinAsync(int group, TransferPart first, CancellationToken stop)
+    {
+        var bytes = new byte[first.Length];
+        for (var (part, offset) = (first, 0); !part.Bytes.IsEmpty;)
+        {
+            part.Bytes.CopyTo(bytes, offset);
+            if ((offset += part.Bytes.Length) == bytes.Length) return StatePage.Parser.ParseFrom(bytes);
+            var next = new ActorQuery { Transfer = new() { Id = first.Id, Offset = offset, MaxBytes = router.PartBytes } };
+            part = TransferPart.Parser.ParseFrom((await Asking(group)(next.ToByteArray(), stop).ConfigureAwait(false)).Span);
+        }
+
+        return new StatePage { Unready = $"The leader of group {group} has changed while it sent a large state." };
+    }
+
+    private Task WaitAsync(TimeSpan began, string why, CancellationToken stop) =>
+        router.Retry.Clock() - began < router.Retry.Timeout
+            ? router.Retry.Pause(RetryPause, stop)
+            : throw new RaftUnavailableException($"{why} Search again later.");
+}

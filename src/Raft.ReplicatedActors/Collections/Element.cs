@@ -1,0 +1,60 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Collections;
+
+/// <summary>An element of a stored collection: as a row, as an object, or both.</summary>
+internal sealed class Element<T>
+{
+    /// <summary>Null for an element that has never been stored.</summary>
+    public ElementRow? Row { get; set; }
+
+    /// <inheritdoc cref="ElementRow.Name"/>
+    public string Name { get; init; } = "";
+
+    public bool IsLoaded { get; private set; }
+
+    public T Value { get; private set; } = default!;
+
+    /// <summary>The members that another build has stored, and this one lacks.</summary>
+    private object? Unknown { get; set; }
+
+    /// <summary>Returns a new element. It keeps the unknown members of the one that it replaces, as in any state.</summary>
+    public static Element<T> Of(T value, string name = "", Element<T>? replaced = null) =>
+        new() { Value = value, Name = name, IsLoaded = true, Unknown = replaced?.Unknown };
+
+    /// <summary>Reads an element of an ordinary collection.</summary>
+    public static Element<T> Read(ref Utf8JsonReader json, JsonSerializerOptions options, string name = "")
+    {
+        var start = json;
+        var element = Of(JsonSerializer.Deserialize<T>(ref json, options)!, name);
+        if (start.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray)
+            || RowScopes.Current is not { KeepsChanges: true } scope)
+            return element;
+
+        // Once the element is a row, its state can't keep its unknown members for it.
+        using var stored = JsonDocument.ParseValue(ref start);
+        var row = new ElementRow { Value = ByteString.CopyFrom(JsonMarshal.GetRawUtf8Value(stored.RootElement)) };
+        element.Unknown = UserCode.OrDefault(() => new Element<T> { Row = row }.Load(scope).Unknown);
+        return element;
+    }
+
+    public Element<T> Load(IRowScope scope)
+    {
+        (Value, Unknown, IsLoaded) = (scope.Decode<T>(Row!, out var unknown), unknown, true);
+        return this;
+    }
+
+    /// <summary>Returns the row to store under a key; null if that has it already.</summary>
+    public ElementRow? ChangeAt(string key, IRowScope scope)
+    {
+        var row = Row is null || (IsLoaded && !scope.IsValue<T>()) ? scope.Encode(Value, Unknown) : Row;
+        return Row?.Key == key && IsStored(row, scope) ? null : new ElementRow(row) { Key = key, Name = Name };
+    }
+
+    /// <summary>After a deploy, reading a large collection must not rewrite it.</summary>
+    private bool IsStored(ElementRow row, IRowScope scope) => row.Value == Row!.Value
+        || (row.Shape != Row.Shape && row.Value == scope.Encode(scope.Decode<T>(Row, out var unknown), unknown).Value);
+}

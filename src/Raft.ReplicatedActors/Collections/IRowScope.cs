@@ -1,0 +1,61 @@
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Collections;
+
+/// <summary>The rows of one actor, as one handler or reader sees them.</summary>
+internal interface IRowScope
+{
+    /// <summary>Whether changes will be stored.</summary>
+    bool KeepsChanges { get; }
+
+    /// <summary>Whether a build with other types has written the state.</summary>
+    bool HasNewShape { get; }
+
+    /// <summary>Whether a collection in this condition belongs to the actor.</summary>
+    bool Has(CollectionHandle handle);
+
+    /// <summary>Returns the first rows of a range.</summary>
+    RowPage Read(KeyRange range, int count);
+
+    /// <param name="row">The row.</param>
+    /// <param name="unknown">What the row has and the type lacks; null for nothing.</param>
+    /// <exception cref="ActorFailedException">The type would misread the row.</exception>
+    T Decode<T>(ElementRow row, out object? unknown);
+
+    /// <summary>Returns a row without a key.</summary>
+    ElementRow Encode<T>(T element, object? unknown);
+
+    /// <summary>Whether an element can't change, and equals its copy.</summary>
+    bool IsValue<T>();
+
+    string NewId();
+
+    /// <summary>Changes the rows of a collection, which has this handle from now on.</summary>
+    void Write(CollectionHandle handle, IEnumerable<ElementRow> rows);
+}
+
+/// <summary>All rows of a range of keys, in order.</summary>
+internal sealed record RowPage(KeyRange Keys, IReadOnlyList<ElementRow> Rows)
+{
+    public bool Covers(string key) => string.CompareOrdinal(key, Keys.First) >= 0 && Keys.Reaches(key);
+
+    /// <summary>Returns the first row that is not below a key; null if there is none.</summary>
+    public ElementRow? From(string key)
+    {
+        var (low, high) = (0, Rows.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = string.CompareOrdinal(Rows[middle].Key, key) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low < Rows.Count ? Rows[low] : null;
+    }
+}
+
+/// <summary>A handler, which has the rows of its actor.</summary>
+internal interface IHasRows
+{
+    IRowScope Rows { get; }
+}

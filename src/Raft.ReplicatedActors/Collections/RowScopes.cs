@@ -1,0 +1,27 @@
+namespace Raft.ReplicatedActors.Collections;
+
+/// <summary>
+/// Tells a collection whose rows the calling code may use. A collection does not keep that, because a state can outlive the
+/// handler that has read it.
+/// </summary>
+internal static class RowScopes
+{
+    [ThreadStatic]
+    private static (IRowScope? Scope, bool IsStoring) _entered;
+
+    public static IRowScope? Current => _entered.Scope ?? (RunningHandler.Current as IHasRows)?.Rows;
+
+    /// <summary>Whether this thread writes a state with handles. Anywhere else, JSON has the elements of a collection.</summary>
+    public static bool IsStoring => _entered.IsStoring;
+
+    public static Entered Enter(IRowScope scope, bool isStoring = false)
+    {
+        (var outer, _entered) = (_entered, (scope, isStoring));
+        return new Entered(outer);
+    }
+
+    public readonly struct Entered((IRowScope? Scope, bool IsStoring) outer) : IDisposable
+    {
+        public void Dispose() => _entered = outer;
+    }
+}

@@ -1,0 +1,163 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.ReplicatedActors.Ordering;
+
+namespace Raft.ReplicatedActors.Collections;
+
+/// <summary>
+/// A dictionary in an actor's state whose entries are stored one by one, as the elements of a <see cref="StoredList{T}"/> are. It
+/// is ordered by its keys, and reads what a <see cref="Dictionary{TKey, TValue}"/> has stored.
+/// </summary>
+/// <typeparam name="TKey">A string of up to 1,000 characters, compared ordinally; a number, a Guid, a date or a time.</typeparam>
+/// <typeparam name="TValue">The type of the values. A change within a value is stored too.</typeparam>
+[JsonConverter(typeof(StoredCollectionConverter))]
+public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>, IStoredCollection
+    where TKey : IParsable<TKey>
+{
+    private static readonly OrderedType? KeyType = OrderedType.Of(typeof(TKey));
+
+    private readonly Elements<TValue> _elements = new(KeyType?.Order ?? throw new ActorDefinitionException(
+        $"{typeof(TKey).Name} can't be the key of a StoredDictionary: use a string, a number, a Guid, a date or a time."));
+
+    /// <summary>Creates an empty dictionary.</summary>
+    public StoredDictionary()
+    {
+    }
+
+    /// <summary>Creates a dictionary with some entries.</summary>
+    public StoredDictionary(IEnumerable<KeyValuePair<TKey, TValue>> entries)
+    {
+        foreach (var (key, value) in entries) Add(key, value);
+    }
+
+    /// <inheritdoc/>
+    public int Count => _elements.Count;
+
+    /// <inheritdoc/>
+    public IEnumerable<TKey> Keys => Walk("").Select(one => Parse(one.Element.Name));
+
+    /// <inheritdoc/>
+    public IEnumerable<TValue> Values => this.Select(entry => entry.Value);
+
+    IEnumerable<(object? Key, object? Value)> IStoredCollection.Loaded =>
+        _elements.Loaded.Select(one => ((object?)Parse(one.Element.Name), (object?)one.Element.Value));
+
+    /// <inheritdoc cref="Dictionary{TKey, TValue}.this"/>
+    public TValue this[TKey key]
+    {
+        get => TryGetValue(key, out var value) ? value : throw new KeyNotFoundException($"There is no key '{key}'.");
+        set
+        {
+            if (Load(key) is { } former) _elements.Set(SortKeyOf(key), Element<TValue>.Of(value, former.Name, former));
+            else Insert(key, Element<TValue>.Of(value, OrderedType.TextOf(key)!));
+        }
+    }
+
+    /// <summary>Adds an entry.</summary>
+    /// <exception cref="ArgumentException">The dictionary has the key.</exception>
+    public void Add(TKey key, TValue value)
+    {
+        if (!TryAdd(key, value)) throw new ArgumentException($"The key '{key}' was added before.", nameof(key));
+    }
+
+    /// <summary>Adds an entry, unless the dictionary has its key.</summary>
+    public bool TryAdd(TKey key, TValue value)
+    {
+        if (ContainsKey(key)) return false;
+        Insert(key, Element<TValue>.Of(value, OrderedType.TextOf(key)!));
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public bool ContainsKey(TKey key) => _elements.Find(SortKeyOf(key)) is not null;
+
+    /// <inheritdoc/>
+    public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value)
+    {
+        var element = Load(key);
+        value = element is null ? default : element.Value;
+        return element is not null;
+    }
+
+    /// <summary>Removes an entry, and returns whether there was one. An enumeration can go on afterwards.</summary>
+    public bool Remove(TKey key)
+    {
+        if (!ContainsKey(key)) return false;
+        _elements.Set(SortKeyOf(key), element: null);
+        _elements.Count--;
+        return true;
+    }
+
+    /// <inheritdoc cref="Remove(TKey)"/>
+    public bool Remove(TKey key, [MaybeNullWhen(false)] out TValue value) => TryGetValue(key, out value) && Remove(key);
+
+    /// <inheritdoc cref="StoredList{T}.Clear"/>
+    public void Clear() => _elements.Clear();
+
+    /// <summary>Returns the entries from a key on, which need not exist. They are read as they are enumerated.</summary>
+    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(SortKeyOf(first));
+
+    /// <inheritdoc/>
+    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Entries("").GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    object? IStoredCollection.ElementAt(object key) => this[(TKey)key];
+
+    void IStoredCollection.Read(ref Utf8JsonReader json, JsonSerializerOptions options)
+    {
+        if (_elements.TryReadHandle(ref json, JsonTokenType.StartObject)) return;
+        while (json.Read() && json.TokenType != JsonTokenType.EndObject)
+        {
+            var name = json.GetString()!;
+            var key = Parse(name);
+            if (!json.Read() || ContainsKey(key)) throw new JsonException($"The key '{name}' occurs twice.");
+            Insert(key, Element<TValue>.Read(ref json, options, name));
+        }
+    }
+
+    void IStoredCollection.Write(Utf8JsonWriter json, JsonSerializerOptions options)
+    {
+        if (_elements.TryWriteHandle(json)) return;
+        json.WriteStartObject();
+        foreach (var (key, element) in Walk(""))
+        {
+            json.WritePropertyName(element.Name);
+            JsonSerializer.Serialize(json, _elements.Load(key, element).Value, options);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static string SortKeyOf(TKey key) => KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
+
+    /// <summary>By default, a date would be read in the time zone of the node.</summary>
+    private static TKey Parse(string name) => typeof(TKey) == typeof(DateTime)
+        ? (TKey)(object)DateTime.Parse(name, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind)
+        : TKey.Parse(name, CultureInfo.InvariantCulture);
+
+    private Element<TValue>? Load(TKey key) =>
+        SortKeyOf(key) is var sorted && _elements.Find(sorted) is { } element ? _elements.Load(sorted, element) : null;
+
+    private void Insert(TKey key, Element<TValue> element)
+    {
+        _elements.Set(SortKeyOf(key), element);
+        (_elements.Count, _elements.Version) = (checked(Count + 1), _elements.Version + 1);
+    }
+
+    private IEnumerable<KeyValuePair<TKey, TValue>> Entries(string first) =>
+        Walk(first).Select(one => KeyValuePair.Create(Parse(one.Element.Name), _elements.Load(one.Key, one.Element).Value));
+
+    private IEnumerable<(string Key, Element<TValue> Element)> Walk(string first)
+    {
+        var version = _elements.Version;
+        for (var key = _elements.KeyFrom(first); key is not null; key = _elements.KeyFrom(key + '\0'))
+        {
+            yield return (key, _elements.Find(key)!);
+            _elements.RequireVersion(version);
+        }
+    }
+}

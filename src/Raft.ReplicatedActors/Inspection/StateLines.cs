@@ -1,0 +1,114 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using Raft.Actors.Formatting;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Typed;
+
+namespace Raft.ReplicatedActors.Inspection;
+
+/// <summary>Writes and reads the lines of an export, each a JSON object with one actor (docs/formats.md).</summary>
+internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
+{
+    private static readonly JsonDocumentOptions Strict = new() { MaxDepth = 1000, AllowDuplicateProperties = false };
+    private static readonly string[] Known = ["kind", "name", "version", "state"];
+
+    private readonly StateVersions _versions = catalog.Shapes.StatesOf(kind);
+
+    private bool IsJson => catalog.LegacyCodec is JsonRaftCodec;
+
+    /// <param name="name">The actor's name.</param>
+    /// <param name="state">Its state in the current shape.</param>
+    public string Write(string name, ReadOnlyMemory<byte> state)
+    {
+        var line = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(line))
+        {
+            json.WriteStartObject();
+            json.WriteString("kind", kind.Name);
+            json.WriteString("name", name);
+            json.WriteNumber("version", _versions.Current.Version);
+            json.WritePropertyName("state");
+            if (IsJson) json.WriteRawValue(state.Span, skipInputValidation: true);
+            else json.WriteBase64StringValue(state.Span);
+            json.WriteEndObject();
+        }
+
+        // A converter may have written raw JSON with line breaks between its tokens.
+        return Encoding.UTF8.GetString(line.WrittenSpan).Replace('\n', ' ').Replace('\r', ' ');
+    }
+
+    /// <summary>Returns the actor of a line, with its state in the current shape.</summary>
+    /// <exception cref="FormatException">The line is not such an actor, or a part of it would be lost.</exception>
+    public (string Name, ReadOnlyMemory<byte> State) Read(string line)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(line.TrimStart('\uFEFF'), Strict);
+            var fields = FieldsOf(json.RootElement);
+            return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields)));
+        }
+        catch (ActorFailedException e) when (e.InnerException is { } cause)
+        {
+            throw new FormatException($"Its state does not fit {kind.Name}: {(cause.InnerException ?? cause).Message}", e);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new FormatException($"It is not one whole JSON object: {e.Message}", e);
+        }
+        catch (Exception e) when (e is ActorFailedException or ActorDefinitionException or ActorRefusedException)
+        {
+            throw new FormatException(e.Message, e);
+        }
+    }
+
+    private Dictionary<string, JsonElement> FieldsOf(JsonElement line)
+    {
+        var fields = line.EnumerateObject().ToDictionary(one => one.Name, one => one.Value, StringComparer.OrdinalIgnoreCase);
+        if (!fields.ContainsKey("name") || !fields.ContainsKey("state") || fields.Keys.Except(Known, fields.Comparer).Any())
+            throw new FormatException("It needs the fields name and state, and may have only kind and version besides.");
+        return fields.TryGetValue("kind", out var named) && named.ToString() != kind.Name
+            ? throw new FormatException($"It is an actor of the kind {named}, not of {kind.Name}.")
+            : fields;
+    }
+
+    /// <summary>A Guid or a number in another spelling would name an actor that no caller finds.</summary>
+    private string NameIn(JsonElement field)
+    {
+        var name = field.ValueKind is JsonValueKind.String or JsonValueKind.Number ? field.ToString() : "";
+        if (ActorName.ProblemOf(name) is { } problem) throw new FormatException(problem);
+        try
+        {
+            foreach (var typed in ActorInterface.AllOf(kind.Actor)) name = typed.Refer(name).Name;
+        }
+        catch (ArgumentException e)
+        {
+            throw new FormatException(e.Message, e);
+        }
+
+        _ = kind.AffinityKeyOf(name);
+        return name;
+    }
+
+    private NamedShape ShapeIn(Dictionary<string, JsonElement> fields) => !fields.TryGetValue("version", out var version)
+        ? _versions.Current
+        : _versions.Shapes.FirstOrDefault(shape => $"{shape.Version}" == version.ToString())
+            ?? throw new FormatException($"This build has no migration from version {version} of the state of {kind.Name}.");
+
+    private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape)
+    {
+        var given = IsJson ? OrleansJson.Plain(field) : field.GetBytesFromBase64();
+        var holder = _versions.Hold(given, shape.Id, ShapeHistory.Empty);
+        if (holder.CurrentState is null && !holder.MayBeNullIn(kind.Actor)) throw new FormatException("Its state is null.");
+        if ((holder.Unknown as UnknownMembers)?.Names.FirstOrDefault() is { } unknown)
+            throw new FormatException(
+                $"The state of {kind.Name} has no member {unknown}: rename or remove it in the file. Case matters.");
+        catalog.Shapes.IndexesOf(kind).AddEntries(holder.CurrentState, []);
+        var state = holder.CurrentState is null ? given : holder.Save(catalog.Codec);
+        var limit = _versions.HasRows ? InlinedRows.MaxBytes : catalog.MaxStateBytes;
+        return state.Length <= limit ? state : throw new FormatException($"Its state exceeds {Readable.Bytes(limit)}.");
+    }
+}

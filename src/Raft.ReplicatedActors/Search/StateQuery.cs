@@ -1,0 +1,112 @@
+using Raft.Actors.Clients;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Search;
+
+/// <summary>
+/// A search for actors. Each step returns another one, and nothing is sent until it is enumerated, counted or paged. It sees
+/// every command that was answered before it began, and finds each actor that keeps its indexed value meanwhile. It is not a
+/// snapshot: an actor whose value changes during the search may be missing. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A search waits for an index that is being built, and throws a <see cref="RaftUnavailableException"/> with the progress after
+/// the client's timeout. It throws an <see cref="ActorFailedException"/> if this build can't read or index a state.
+/// </remarks>
+/// <typeparam name="TActor">A reference to an actor.</typeparam>
+/// <typeparam name="TState">The type of the states.</typeparam>
+public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TState>>
+{
+    private const int MaxPage = 10_000;
+
+    internal StateQuery(QueryPlan<TActor, TState> plan) => Plan = plan;
+
+    internal QueryPlan<TActor, TState> Plan { get; }
+
+    /// <summary>Begins with the highest value.</summary>
+    public StateQuery<TActor, TState> Descending() =>
+        new(Plan.BeforeLimit(nameof(Descending)).With(search => search.IsDescending = true));
+
+    /// <summary>Keeps the states that pass a test. It runs in this process, on each state that the other steps find.</summary>
+    public StateQuery<TActor, TState> Where(Func<TState, bool> predicate)
+    {
+        ArgumentNullException.ThrowIfNull(predicate);
+        var earlier = Plan.BeforeLimit(nameof(Where)).Predicate;
+        return new(Plan with { Predicate = earlier is null ? predicate : state => earlier(state) && predicate(state) });
+    }
+
+    /// <summary>
+    /// Sets how many states <see cref="Where"/> may test; 100,000 by default. A page ends there, with a continuation. An
+    /// enumeration or a count throws an <see cref="ActorRefusedException"/>.
+    /// </summary>
+    public StateQuery<TActor, TState> WithBudget(long states)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(states);
+        return new(Plan with { Budget = states });
+    }
+
+    /// <summary>Leaves out the elements of stored collections. Their counts remain, and reading an element throws.</summary>
+    public StateQuery<TActor, TState> WithoutRows() => new(Plan.With(search => search.OmitsRows = true));
+
+    /// <summary>Ends after a number of actors.</summary>
+    public StateQuery<TActor, TState> Take(int count) =>
+        new(Plan with { Limit = Math.Clamp(count, 0, Plan.Limit ?? int.MaxValue) });
+
+    /// <summary>Counts the actors. Without <see cref="Where"/> or <see cref="Take"/>, no state leaves its node.</summary>
+    public async Task<long> CountAsync(CancellationToken cancellationToken = default)
+    {
+        if (Plan is not { Predicate: null, Limit: null })
+            return await this.LongCountAsync(cancellationToken).ConfigureAwait(false);
+        var states = await Plan.OpenAsync(cancellationToken).ConfigureAwait(false);
+        return await states.CountAsync(Plan.Search, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Gets one page. Any process can go on from it, at any later time.</summary>
+    /// <param name="size">The maximum number of actors, from 1 to 10,000.</param>
+    /// <param name="continuation">That of the page before; null for the first page.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ArgumentException">The continuation is of another search, or a deploy has changed the index.</exception>
+    public async Task<SearchPage<TActor, TState>> PageAsync(
+        int size, string? continuation = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPage);
+        var search = Continuations.Resume(Plan.BeforeLimit(nameof(PageAsync)).Search, continuation);
+        search.Limit = size + 1;
+        var states = await Plan.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var (items, last, tested) = (new List<FoundActor<TActor, TState>>(), default(StateMatch), 0L);
+        await foreach (var match in states.FindAsync(search, cancellationToken).ConfigureAwait(false))
+        {
+            if (items.Count == size || ExceedsBudget(++tested)) return new(items, Continuations.After(search, last));
+            if (Accept(states, last = match) is { } found) items.Add(found);
+        }
+
+        return new(items, Continuation: null);
+    }
+
+    /// <summary>Gets the actors as they are needed. None comes twice, even if the loop changes its indexed value.</summary>
+    public async IAsyncEnumerator<FoundActor<TActor, TState>> GetAsyncEnumerator(CancellationToken cancellationToken = default)
+    {
+        var (left, tested) = (Plan.Limit ?? long.MaxValue, 0L);
+        if (left == 0) yield break;
+        var states = await Plan.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var search = new SearchStates(Plan.Search) { Limit = Plan.Limit ?? 0 };
+        await foreach (var match in states.FindAsync(search, cancellationToken).ConfigureAwait(false))
+        {
+            if (ExceedsBudget(++tested))
+                throw new ActorRefusedException(
+                    $"The scan of {Plan.Actor.Name} has tested {Plan.Budget} states, and there are more: narrow it by an index, "
+                    + "read it with PageAsync, or allow more with WithBudget.");
+            if (Accept(states, match) is not { } found) continue;
+            yield return found;
+            if (--left == 0) yield break;
+        }
+    }
+
+    private bool ExceedsBudget(long tested) => Plan.Predicate is not null && tested > Plan.Budget;
+
+    private FoundActor<TActor, TState>? Accept(IKindStates states, StateMatch match)
+    {
+        var (name, state) = (match.Found.Name, (TState)states.Read(match)!);
+        return Plan.Predicate?.Invoke(state) == false ? null : new(Plan.Refer(name), state) { Name = name };
+    }
+}
