@@ -317,11 +317,6 @@ internal interface IHandlerScope
     /// <summary>The calls of an asynchronous handler; null for another one.</summary>
     IActorClient? Calls { get; }
 
-    /// <summary>
-    /// The handler waits for something other than a call, until the result is called. A simulation must know that.
-    /// </summary>
-    Action BeginPause();
-
     bool IsQuery { get; }
 
     /// <summary>Whether <c>OnActivateAsync</c> is running.</summary>

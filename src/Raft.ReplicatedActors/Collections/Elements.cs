@@ -109,8 +109,10 @@ internal sealed class Elements<T>(string keys)
     /// <returns>False if the JSON needs the elements themselves.</returns>
     public bool TryWriteHandle(Utf8JsonWriter json)
     {
-        if (!RowScopes.IsStoring) return false;
+        var isReading = RowScopes.IsStoring && RowScopes.Current is { KeepsChanges: false };
+        if (!RowScopes.IsStoring || (isReading && _handle is null)) return false;
         if (Count == 0) Clear();
+        else if (isReading) json.WriteStringValue((_handle!.Value with { Count = Count }).ToString());
         else json.WriteStringValue(Store(_handle is null ? RowScopes.Current! : Scope).ToString());
         return Count > 0;
     }
@@ -125,11 +127,10 @@ internal sealed class Elements<T>(string keys)
             if (row is not null) changes.Add((key, element, row));
         }
 
-        if (changes.Count == 0) return before;
-
-        // A build that can't read the rows must not add its own, or no build could read them all.
+        // A build that can't read the rows must not take over their state and add its own, or no build could read them all.
         if (_handle is not null && scope.HasNewShape && StoredKeyFrom("") is { } oldest)
             _ = scope.Decode<T>(_page!.From(Id + oldest)!, out _);
+        if (changes.Count == 0) return before;
 
         var after = before with { First = First, Count = Count, Stamp = before.Stamp + 1 };
         scope.Write(after, changes.Select(change => change.Row));

@@ -8,7 +8,8 @@ namespace Raft.ReplicatedActors.Projections;
 /// tries again after an exception. Register it with <c>Project</c>.
 /// </summary>
 /// <remarks>
-/// A call of a process that has been replaced can still arrive late. So store the version, and ignore what has a lower one.
+/// A call that has timed out, or whose process has been replaced, can still arrive late. So keep the highest version of the whole
+/// copy, and ignore a batch with a lower one. A version for each row is enough only if deleted rows keep theirs.
 /// </remarks>
 /// <typeparam name="TState">The type of the states.</typeparam>
 public interface IProjection<TState>

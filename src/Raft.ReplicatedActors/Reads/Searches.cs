@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Rows;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Indexes;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -94,7 +95,8 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         AnswerAfter(kind, search, reader.Page, pending, actors, (found, actor) =>
         {
             var states = Catalog.Shapes.StatesOf(kind);
-            if (actor.Rows?.Bytes > InlinedRows.MaxBytes)
+            using var rows = RowScopes.Enter(RowScopes.Current!, isStoring: search.OmitsRows);
+            if (!search.OmitsRows && actor.Rows?.Bytes > InlinedRows.MaxBytes)
                 throw new ActorFailedException(
                     $"Its stored collections exceed {InlinedRows.MaxBytes >> 20} MiB, so it can only be read without its rows.");
             found.State = UnsafeByteOperations.UnsafeWrap(states.Rewrite(actor.State, actor.Shape, history));

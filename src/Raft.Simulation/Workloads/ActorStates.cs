@@ -3,6 +3,7 @@ using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.Simulation.Workloads;
 
@@ -22,8 +23,8 @@ public sealed class ActorStates
     {
         var kind = _catalog.KindOf(typeof(TActor)).Name;
         return _machines
-            .SelectMany(machine => machine.Actors)
-            .Select(actor => (Key: ActorKey.Parse(actor.Key), actor.Record.State))
+            .SelectMany(machine => machine.Actors, (machine, actor) =>
+                (Key: ActorKey.Parse(actor.Key), State: RowPreview.Whole(actor.Record, machine.Store.Rows)))
             .Where(actor => actor.Key.Kind == kind)
             .ToDictionary(actor => actor.Key.Name, actor => _catalog.Codec.Read<TState>(new ReadOnlySequence<byte>(actor.State)));
     }

@@ -1,9 +1,11 @@
 using System.Buffers;
+using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
@@ -12,7 +14,7 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>The calls of one asynchronous handler to other actors. Thread-safe.</summary>
 /// <param name="job">The handler's job.</param>
-internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, IStateSource
+internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, IStateSource, IHandlerSearches
 {
     /// <summary>The number of actors that can wait for each other in a row.</summary>
     public const int MaxChain = 32;
@@ -72,6 +74,24 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
         job.Host.Calls().StatesOfAsync(actor, state, cancellationToken);
+
+    public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
+    {
+        var noted = job is ActorJob { Transaction: null, IsEnded: false } ? Repeatable.BeginSearch(question) : null;
+        var endPause = job.Host.Runner.BeginPause();
+        try
+        {
+            var pages = await ask().ConfigureAwait(false);
+            if (noted is { Outcome.IsEmpty: false })
+                return CoveredPages.Parser.ParseFrom(Outcome.Parser.ParseFrom(noted.Outcome).Result);
+            if (noted is not null) Repeatable.Queries.End(noted, Outcomes.Done(pages.ToByteArray()));
+            return pages;
+        }
+        finally
+        {
+            endPause();
+        }
+    }
 
     public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
         throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");

@@ -58,6 +58,9 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
 
             foreach (var (key, next) in _queries?.Replaced() ?? [])
             {
+                if (ActorKey.Parse(key) is (var kind, ""))
+                    return $"ran again, searched {kind} with other values than before, and found other actors. Search with the "
+                        + "same values in each run, and take dates from Context.UtcNow.";
                 var sent = _matchers.Where(one => one.Key.Key == key).SelectMany(one => one.Value.Commands()).ToList();
                 if (sent.Exists(one => one.HasChanged) || (next is not null && !sent.Exists(one => one.Repeats == next.Content)))
                     return $"ran again, asked {key} with other arguments than before, and then sent it other commands. "
@@ -90,8 +93,12 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     }
 
     /// <summary>Returns a query's entry; null for a tick, which runs once, and an activation, which other runs lack.</summary>
-    public AwaitedCall? BeginQuery(Call call) =>
-        job.IsActivating || job.Timer is not null ? null : Queries.Begin(call, TypeOf(call));
+    public AwaitedCall? BeginQuery(Call call, string? type = null) =>
+        job.IsActivating || job.Timer is not null ? null : Queries.Begin(call, type ?? TypeOf(call));
+
+    /// <summary>A search counts as a query of an actor without a name. As JSON, its dates are recognised.</summary>
+    public AwaitedCall? BeginSearch(SearchStates search) =>
+        BeginQuery(new Call { Kind = search.Kind, Message = ByteString.CopyFromUtf8(search.ToString()) }, search.Index);
 
     /// <summary>Returns a task that ends when all answers that may have led to a command are durable.</summary>
     /// <param name="call">The command.</param>

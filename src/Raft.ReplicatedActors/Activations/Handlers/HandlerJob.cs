@@ -272,8 +272,6 @@ internal abstract class HandlerJob(
 
     public void DiscardRows() => _rows = null;
 
-    public Action BeginPause() => Host.Runner.BeginPause();
-
     public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
 
     public bool HasSubscriber(long id) => Subscribers.Has(this, id);

@@ -49,13 +49,13 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
         var seen = search is { Index.Length: > 0, Mode: SearchMode.States } ? new HashSet<UInt128>() : null;
         var wanted = Math.Min(search.Limit > 0 ? search.Limit : FirstPage, MaxPage);
         var share = Math.Min(wanted, Math.Max(MinPage, 2 * wanted / router.Owners.Count()));
-        await FetchAsync([SlotRange.All(router.Groups)], search.After, share).ConfigureAwait(false);
+        await FetchAsync([SlotRange.All(router.Groups).ToSpan()], search.After, share).ConfigureAwait(false);
         while (open.TryDequeue(out var cursor, out _))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (cursor.Next == cursor.Page.States.Count)
             {
-                await FetchAsync(cursor.Slots, cursor.Page.Rest, Math.Min(4 * cursor.Limit, MaxPage)).ConfigureAwait(false);
+                await FetchAsync(cursor.Page.Covered, cursor.Page.Rest, 4 * cursor.Limit).ConfigureAwait(false);
                 continue;
             }
 
@@ -65,13 +65,13 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
             Enqueue(cursor with { Next = cursor.Next + 1 });
         }
 
-        async Task FetchAsync(List<SlotRange> slots, string after, int limit)
+        async Task FetchAsync(IEnumerable<SlotSpan> slots, string after, int limit)
         {
-            (search.After, search.Limit) = (after, limit);
-            foreach (var (_, page, here) in await pages.CoverAsync(search, slots, cancellationToken).ConfigureAwait(false))
+            (search.After, search.Limit) = (after, Math.Min(limit, MaxPage));
+            foreach (var page in await pages.CoverAsync(search, slots, cancellationToken).ConfigureAwait(false))
             {
                 search.IndexId = page.IndexId;
-                Enqueue(new Cursor(page, here, limit, Next: 0));
+                Enqueue(new Cursor(page, search.Limit, Next: 0));
             }
         }
 
@@ -86,14 +86,14 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     {
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var (pages, count) = (PagesOf(search = Completed(search)), 0L);
-        var open = new Queue<(List<SlotRange> Slots, string After)>([([SlotRange.All(router.Groups)], "")]);
+        var open = new Queue<(IEnumerable<SlotSpan> Slots, string After)>([([SlotRange.All(router.Groups).ToSpan()], "")]);
         while (open.TryDequeue(out var next))
         {
             (search.Mode, search.After) = (SearchMode.Count, next.After);
-            foreach (var (_, page, here) in await pages.CoverAsync(search, next.Slots, cancellationToken).ConfigureAwait(false))
+            foreach (var page in await pages.CoverAsync(search, next.Slots, cancellationToken).ConfigureAwait(false))
             {
                 (count, search.IndexId) = (count + page.Count, page.IndexId);
-                if (page.Rest.Length > 0) open.Enqueue((here, page.Rest));
+                if (page.Rest.Length > 0) open.Enqueue((page.Covered, page.Rest));
             }
         }
 
@@ -108,8 +108,9 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     public async Task<StateMatch?> FindAsync(string name, int slot, bool omitsRows, CancellationToken stop)
     {
         var search = Completed(new SearchStates { Prefix = name, IsExact = true, Limit = 1, OmitsRows = omitsRows });
-        var pages = await PagesOf(search).CoverAsync(search, [new SlotRange(slot, slot + 1)], stop).ConfigureAwait(false);
-        return pages[0].Page is { States: [var found] } page ? new StateMatch(found, page) : null;
+        var own = new SlotRange(slot, slot + 1).ToSpan();
+        var pages = await PagesOf(search).CoverAsync(search, [own], stop).ConfigureAwait(false);
+        return pages[0] is { States: [var found] } page ? new StateMatch(found, page) : null;
     }
 
     public object? Read(StateMatch match) => Use(match, versions.Read);
@@ -145,5 +146,5 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     private StatePages PagesOf(SearchStates search) =>
         new(router, Guard is var (filters, actor) ? FilteredReads.Searching(filters, actor, search) : null);
 
-    private readonly record struct Cursor(StatePage Page, List<SlotRange> Slots, int Limit, int Next);
+    private readonly record struct Cursor(StatePage Page, int Limit, int Next);
 }

@@ -15,31 +15,13 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Gets the next page of each group that has some of the slots.</summary>
-    public async Task<List<(int Group, StatePage Page, List<SlotRange> Slots)>> CoverAsync(
-        SearchStates search, List<SlotRange> slots, CancellationToken stop)
+    public async Task<IReadOnlyList<StatePage>> CoverAsync(
+        SearchStates search, IEnumerable<SlotSpan> slots, CancellationToken stop)
     {
-        async Task<(StatePage, GroupSlots?)> AskForAsync(int group, List<SlotRange> wanted)
-        {
-            var own = new SearchStates(search) { Slots = { wanted.Select(range => range.ToSpan()) } };
-            var page = await AskAsync(group, own, stop).ConfigureAwait(false);
-            return (page, page.Slots);
-        }
-
-        var endPause = RunningHandler.Current?.BeginPause();
-        try
-        {
-            for (var began = router.Retry.Clock(); ;)
-            {
-                var pages = await router.PartitionAsync(slots, AskForAsync, stop).ConfigureAwait(false);
-                if (pages.TrueForAll(one => one.Answer.IndexId == pages[0].Answer.IndexId)) return pages;
-                var why = $"A deploy changes the index {search.Kind}.{search.Index}, and has not reached all leaders yet.";
-                await WaitAsync(began, why, stop).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            endPause?.Invoke();
-        }
+        if (RunningHandler.Current?.Calls is not IHandlerSearches handler)
+            return (await PartitionAsync(search, slots, stop).ConfigureAwait(false)).Pages;
+        var question = new SearchStates(search) { Slots = { slots }, Limit = 0, Shape = 0 };
+        return (await handler.SearchAsync(question, () => PartitionAsync(search, slots, stop)).ConfigureAwait(false)).Pages;
     }
 
     /// <param name="group">The group.</param>
@@ -57,6 +39,26 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
             if (page.Blocked.Length > 0) throw new ActorFailedException(page.Blocked);
             if (page.Unready.Length == 0) return page;
             await WaitAsync(began, page.Unready, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<CoveredPages> PartitionAsync(SearchStates search, IEnumerable<SlotSpan> slots, CancellationToken stop)
+    {
+        async Task<(StatePage, GroupSlots?)> AskForAsync(int group, List<SlotRange> wanted)
+        {
+            var own = new SearchStates(search) { Slots = { wanted.Select(range => range.ToSpan()) } };
+            var page = await AskAsync(group, own, stop).ConfigureAwait(false);
+            return (page, page.Slots);
+        }
+
+        for (var began = router.Retry.Clock(); ;)
+        {
+            var pages = await router.PartitionAsync([.. slots.Select(SlotRange.Of)], AskForAsync, stop).ConfigureAwait(false);
+            foreach (var (_, page, here) in pages) page.Covered.Add(here.Select(range => range.ToSpan()));
+            if (pages.TrueForAll(one => one.Answer.IndexId == pages[0].Answer.IndexId))
+                return new CoveredPages { Pages = { pages.Select(one => one.Answer) } };
+            var why = $"A deploy changes the index {search.Kind}.{search.Index}, and has not reached all leaders yet.";
+            await WaitAsync(began, why, stop).ConfigureAwait(false);
         }
     }
 
@@ -91,4 +93,10 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
         router.Retry.Clock() - began < router.Retry.Timeout
             ? router.Retry.Pause(RetryPause, stop)
             : throw new RaftUnavailableException($"{why} Search again later.");
+}
+
+/// <summary>A handler that searches. Like the answers to its queries, the pages are the same if it runs again.</summary>
+internal interface IHandlerSearches
+{
+    Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask);
 }

@@ -114,6 +114,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     /// <summary>What the operator is told about data that is not stored.</summary>
     public List<string> Warnings { get; } = [];
 
+    public List<string> LargeMembers { get; } = [];
+
     /// <summary>The newest command that had a key.</summary>
     public ReadOnlyMemory<byte> LastKeyed { get; private set; }
 
@@ -257,6 +259,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             case "Switched": Upgrades++; break;
             case "SwitchWaits": Awaited.AddRange((IEnumerable<string>)values["Members"]); break;
             case nameof(ActorLog.Misread) or nameof(ActorLog.RunDiffers): Warnings.Add($"{values["Why"]}"); break;
+            case nameof(ActorLog.LargeState): LargeMembers.Add($"{values["Member"]}"); break;
             case nameof(ActorLog.MessageLost): Lost.Add($"{values["Message"]}: {values["Why"]}"); break;
             default: break;
         }

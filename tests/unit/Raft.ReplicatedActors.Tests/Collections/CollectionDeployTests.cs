@@ -1,0 +1,134 @@
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Collections;
+
+public sealed class CollectionDeployTests
+{
+    [Fact]
+    public void Ordinary_collections_become_stored_ones_and_the_previous_build_still_serves_them()
+    {
+        var plain = new Things<Plain<Line>>();
+        plain.Change("a", state => (state.Lines, state.Counts["x"]) = ([new("one")], 1));
+        var rows = plain.Deploy<Rows<Line>>();
+        rows.Change("a", state => state.Lines.Add(new("two")));
+        var back = rows.Deploy<Plain<Line>>();
+        back.Change("a", state => state.Counts["x"]++);
+        back.Pass(ShapeWatch.Delay);
+
+        Assert.Equal((3, 0), (rows.Store.Rows.In(KeyRange.All).Count(), back.Store.Rows.In(KeyRange.All).Count()));
+        Assert.Equal("""{"Lines":[{"Text":"one"},{"Text":"two"}],"Counts":{"x":2}}""", back.Read("a", state => state));
+        Assert.Empty(back.Bank.Warnings);
+    }
+
+    [Fact]
+    public void A_build_that_lacks_the_member_keeps_its_rows()
+    {
+        var without = WithLine().Deploy<OnlyCounts>();
+        without.Change("a", state => state.Counts["x"] = 1);
+
+        Assert.Equal("""[{"Text":"one"}]""", without.Deploy<Rows<Line>>().Read("a", state => state.Lines));
+    }
+
+    [Fact]
+    public void Members_of_elements_that_a_build_lacks_outlast_the_change_to_rows_and_later_commands()
+    {
+        var plain = new Things<Plain<SignedLine>>();
+        plain.Change("a", state => state.Lines.Add(new("one", "ann")));
+        var rows = plain.Deploy<Rows<Line>>();
+        rows.Change("a", state => state.Lines.Insert(0, new("first")));
+        rows.Change("a", state => state.Lines[1] = state.Lines[1] with { Text = "two" });
+
+        Assert.Equal(
+            """[{"Text":"first","By":null},{"Text":"two","By":"ann"}]""",
+            rows.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines));
+    }
+
+    [Fact]
+    public void A_build_that_would_misread_the_elements_says_so_and_neither_reads_nor_adds_any()
+    {
+        var next = WithLine().Deploy<Rows<NumberLine>>();
+        next.Pass(ShapeWatch.Delay);
+
+        Assert.Contains("NumberLine.Text has changed", Assert.Single(next.Bank.Warnings), StringComparison.Ordinal);
+        Fails.With<ActorFailedException>("would be misread", () => next.Read("a", state => state.Lines[0]));
+        Fails.With<ActorFailedException>("would be misread", () => next.Change("a", state => state.Lines.Add(new(1))));
+        Fails.With<ActorFailedException>("would be misread", () => next.Change("a", state => state.Counts["x"] = 1));
+        Fails.With<ActorFailedException>("would be misread", () => next.Deploy<Plain<NumberLine>>().Read("a", state => state));
+    }
+
+    [Fact]
+    public void A_migration_can_keep_a_collection_or_make_another_of_it()
+    {
+        var next = WithLine().Deploy<Second>(actors => actors.Migrate((Rows<Line> old) =>
+            new Second { Kept = old.Lines, Lengths = [.. old.Lines.Select(line => line.Text.Length)] }));
+
+        next.Change("a", state => state.Lengths.Add(0));
+
+        Assert.Equal("""{"Kept":[{"Text":"one"}],"Lengths":[3,0]}""", next.Read("a", state => state));
+    }
+
+    [Fact]
+    public void While_a_member_runs_the_previous_release_a_collection_is_stored_whole()
+    {
+        var things = new Things<Rows<Line>>();
+        things.Bank.Node.MembersFormat = Formats.Inboxes;
+
+        things.Change("a", state => state.Lines.Add(new("one")));
+
+        Assert.Equal("""{"Lines":[{"Text":"one"}],"Counts":{}}"""u8, things.Bank.Machine.Actors.Single().Record.State.Span);
+    }
+
+    [Fact]
+    public void A_large_ordinary_state_gets_one_warning_that_names_the_member()
+    {
+        var things = new Things<Plain<Line>>();
+
+        things.Change("a", state => state.Lines.Add(new(new string('x', NewState.LargeBytes))));
+        things.Change("a", state => state.Lines.Add(new("more")));
+
+        Assert.Equal(["State.Lines"], things.Bank.LargeMembers);
+    }
+
+    private static Things<Rows<Line>> WithLine()
+    {
+        var things = new Things<Rows<Line>>();
+        things.Change("a", state => state.Lines.Add(new("one")));
+        return things;
+    }
+
+    internal sealed record Line(string Text);
+
+    internal sealed record SignedLine(string Text, string? By);
+
+    internal sealed record NumberLine(int Text);
+
+    internal sealed class Plain<T>
+    {
+        public List<T> Lines { get; set; } = [];
+        public Dictionary<string, int> Counts { get; } = [];
+    }
+
+    internal sealed class Rows<T>
+    {
+        public StoredList<T> Lines { get; } = [];
+        public StoredDictionary<string, int> Counts { get; } = [];
+    }
+
+    internal sealed class OnlyCounts
+    {
+        public Dictionary<string, int> Counts { get; } = [];
+    }
+
+    [StateVersion(2)]
+    internal sealed class Second
+    {
+        public StoredList<Line> Kept { get; init; } = [];
+        public StoredList<int> Lengths { get; init; } = [];
+    }
+}

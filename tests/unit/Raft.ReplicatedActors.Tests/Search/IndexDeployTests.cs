@@ -1,0 +1,186 @@
+using Raft.Actors.Clients;
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Upkeep;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Search;
+
+public sealed class IndexDeployTests
+{
+    private readonly Things<Plain> _first = new();
+
+    public IndexDeployTests()
+    {
+        foreach (var (name, size) in ((string, int)[])[("a", 3), ("b", 1), ("c", 2)]) _first.Change(name, one => one.Size = size);
+    }
+
+    [Fact]
+    public void An_added_index_is_refused_with_its_progress_until_it_has_all_actors()
+    {
+        for (var i = 0; i < IndexBuilder.BatchActors; i++) _first.Change($"z{i}", thing => thing.Size = 0);
+        var next = _first.Deploy<Rising>(holdsCommits: true);
+        next.Bank.Node.Commit();
+
+        Fails.With<RaftUnavailableException>("it has 512 of 515 actors", () => next.Find(all => all.By(one => one.Rank)));
+        next.Bank.Node.Commit();
+        Assert.Equal("b c a", next.Find(all => all.By(one => one.Rank).Above(0)));
+    }
+
+    [Fact]
+    public void The_build_does_not_undo_a_command_that_comes_before_its_entry()
+    {
+        var next = _first.Deploy<Rising>(holdsCommits: true);
+        _ = next.Begin("b", thing => thing.Size = 9);
+        next.Bank.Node.HoldsCommits = false;
+        next.Bank.Node.Run();
+        var batch = next.Bank.Node.Log.Last(entry => Entries.ParseCommand(entry.Command)?.Decision?.Indexed is not null);
+
+        next.Bank.Node.Append(batch.Command);
+        next.Bank.Node.Run();
+
+        Assert.Equal("c a b", next.Find(all => all.By(one => one.Rank)));
+    }
+
+    [Fact]
+    public void What_a_build_without_the_index_has_written_meanwhile_is_indexed_again()
+    {
+        var back = _first.Deploy<Rising>().Deploy<Plain>();
+        back.Change("b", thing => thing.Size = 9);
+        back.Change("d", thing => thing.Size = 0);
+        back.Delete("c");
+
+        Assert.Equal("d a b", back.Deploy<Rising>().Find(all => all.By(one => one.Rank)));
+    }
+
+    [Fact]
+    public async Task Changed_code_rebuilds_an_index_and_ends_its_continuations()
+    {
+        var rising = _first.Deploy<Rising>();
+        var page = await rising.All.By(one => one.Rank).PageAsync(1);
+        var falling = rising.Deploy<Falling>();
+
+        Assert.Equal("a c b", falling.Find(all => all.By(one => one.Rank)));
+        await Assert.ThrowsAsync<ArgumentException>(() => falling.All.By(one => one.Rank).PageAsync(1, page.Continuation));
+    }
+
+    [Fact]
+    public void A_deploy_that_leaves_the_code_of_an_index_alone_rebuilds_nothing() => Assert.Equal(
+        "b c a", _first.Deploy<Rising>().Deploy<RisingWithMore>(holdsCommits: true).Find(all => all.By(one => one.Rank)));
+
+    [Fact]
+    public void Another_initial_value_rebuilds_the_index_of_a_member_that_was_never_stored() =>
+        Assert.Equal("a b c", _first.Deploy<LowDefault>().Deploy<HighDefault>().Find(all => all.By(one => one.Level).Is(2)));
+
+    [Fact]
+    public void States_of_an_earlier_version_are_indexed_and_returned_as_their_migration_makes_them()
+    {
+        var next = _first.Deploy<Migrated>(actors => actors.Migrate((Plain old) => new Migrated(10 * old.Size)));
+
+        Assert.Equal("c", next.Find(all => all.By(one => one.Tenths).Above(10).Where(one => one.Tenths < 30)));
+    }
+
+    [Fact]
+    public void A_removed_index_stays_during_a_deploy_and_then_frees_its_space()
+    {
+        var back = _first.Deploy<Rising>().Deploy<Plain>();
+        Assert.True(back.Store.Bytes > _first.Store.Bytes);
+
+        back.Pass(Sweeper.Grace);
+
+        Assert.Equal(_first.Store.Bytes, back.Store.Bytes);
+        Assert.Empty(back.Store.Actors.Indexes.In(KeyRange.All));
+    }
+
+    [Fact]
+    public void A_state_that_an_index_can_not_take_blocks_only_that_index_until_it_changes()
+    {
+        var next = _first.Deploy<Throwing>();
+
+        Fails.With<ActorFailedException>("lacks the actor 'b'", () => next.Find(all => all.By(one => one.Share)));
+        Fails.With<ActorFailedException>("Thing.Share can't take", () => next.Change("a", thing => thing.Size = 1));
+        Assert.Equal("b c a", next.Find(all => all.By(one => one.Rank)));
+        next.Change("b", thing => thing.Size = 7);
+        Assert.Equal("b a c", next.Find(all => all.By(one => one.Share)));
+    }
+
+    [Fact]
+    public void Nothing_is_indexed_while_a_member_runs_the_previous_release()
+    {
+        var things = new Things<Rising>();
+        things.Bank.Node.MembersFormat = Formats.Inboxes;
+        things.Change("a", thing => thing.Size = 1);
+        Fails.With<RaftUnavailableException>("until all members run", () => things.Find(all => all.By(one => one.Rank)));
+
+        things.Bank.Node.MembersFormat = Formats.Rows;
+        things.Bank.Machine.OnReadersChanged();
+        things.Bank.Node.Run();
+
+        Assert.Equal("a", things.Find(all => all.By(one => one.Rank)));
+    }
+
+    [Fact]
+    public void A_member_that_can_not_be_an_index_stops_the_start()
+    {
+        Fails.With<ActorDefinitionException>("depends on DateTime.UtcNow", () => _ = new Things<Ageing>());
+        Fails.With<ActorDefinitionException>("Plain has no order", () => _ = new Things<Unordered>());
+    }
+
+    [Fact]
+    public async Task The_check_finds_a_wrong_value_a_missing_row_and_a_stray_one()
+    {
+        var next = _first.Deploy<Rising>();
+        Assert.Empty((await next.Bank.Inspector.States.CheckIndexesAsync("Thing")).Problems);
+        var (actors, entries) = (next.Store.Actors, next.Store.Actors.Find("Thing/b")!.Value.Indexed);
+        actors.Set("Thing", "Thing/a", actors.Find("Thing/a")!.Value with { Indexed = entries });
+        actors.Indexes.Replace("Thing", "Thing/b", entries, after: null);
+        actors.Indexes.Replace("Thing", "Thing/x", before: null, entries);
+
+        var check = await next.Bank.Inspector.States.CheckIndexesAsync("Thing");
+
+        Assert.Equal((3, true), (check.Actors, check.IsComplete));
+        Assert.Equal(["Thing/a", "Thing/b", "Thing/x"], check.Problems.Select(problem => problem.Split(':')[0]));
+    }
+
+    internal record Plain
+    {
+        public int Size { get; set; }
+    }
+
+    internal record Rising : Plain
+    {
+        [Indexed] public int Rank => Enumerable.Repeat(Size, 1).Sum(size => size * 100);
+    }
+
+    internal sealed record RisingWithMore(string Note = "") : Plain
+    {
+        public int Letters => Note.Count(letter => letter != ' ');
+        [Indexed] public int Rank => Enumerable.Repeat(Size, 1).Sum(size => size * 100);
+    }
+
+    internal sealed record Falling : Plain
+    {
+        [Indexed] public int Rank => Enumerable.Repeat(Size, 1).Sum(size => size * -100);
+    }
+
+    internal sealed record Throwing : Rising
+    {
+        [Indexed] public int Share => 6 / (Size - 1);
+    }
+
+    internal sealed record Ageing(DateTime Due = default)
+    {
+        [Indexed] public bool IsLate => Due < DateTime.UtcNow;
+    }
+
+    internal sealed record Unordered([Indexed] Plain? Part = null);
+
+    internal sealed record LowDefault([Indexed] int Level = 1) : Plain;
+
+    internal sealed record HighDefault([Indexed] int Level = 2) : Plain;
+
+    [StateVersion(2)]
+    internal sealed record Migrated([Indexed] int Tenths = 0);
+}

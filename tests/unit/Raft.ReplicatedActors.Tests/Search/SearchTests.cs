@@ -1,0 +1,159 @@
+using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Reads;
+using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Upkeep;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Search;
+
+public sealed class SearchTests
+{
+    private readonly Things<Note> _things = new();
+
+    [Fact]
+    public async Task A_loop_that_raises_the_indexed_values_meets_each_actor_once()
+    {
+        Add(100);
+        var met = 0;
+
+        await foreach (var found in _things.All.By(note => note.Rank))
+            _things.Change(found.Name, note => note.Rank += ++met <= 100 ? 1000 : 0);
+
+        Assert.Equal(100, met);
+    }
+
+    [Fact]
+    public async Task A_scan_beyond_its_budget_fails_unless_it_is_read_in_pages()
+    {
+        Add(5);
+        var scan = _things.All.Where(note => note.Rank == 4).WithBudget(3);
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => scan.CountAsync());
+        var first = await scan.PageAsync(10);
+        var second = await scan.PageAsync(10, first.Continuation);
+        Assert.Equal((0, "n4", null), (first.Items.Count, second.Items.Single().Name, second.Continuation));
+    }
+
+    [Fact]
+    public async Task A_continuation_of_another_search_or_a_damaged_one_is_refused()
+    {
+        Add(3);
+        var search = _things.All.By(note => note.Rank);
+        var next = (await search.PageAsync(1)).Continuation!;
+
+        await Assert.ThrowsAsync<ArgumentException>(() => search.Descending().PageAsync(1, next));
+        await Assert.ThrowsAsync<ArgumentException>(() => search.PageAsync(1, next[..^2]));
+        await Assert.ThrowsAsync<ArgumentException>(() => search.PageAsync(1, "?"));
+    }
+
+    [Fact]
+    public async Task An_export_with_rows_and_states_larger_than_a_message_is_imported_as_it_was()
+    {
+        Add(2);
+        _things.Change("n1", note => note.Lines.AddRange([new string('x', 700_000), "two\nlines"]));
+        var other = new Things<Note>();
+
+        var result = await other.Bank.Inspector.States.ImportAsync("Thing", await ExportAsync(_things));
+
+        Assert.Equal(new ImportResult(2, Stored: 2, Skipped: 0), result);
+        Assert.Equal(await ExportAsync(_things), await ExportAsync(other));
+        Assert.Equal("n1", other.Find(all => all.By(note => note.Rank).Is(1).Where(note => note.Lines[0].Length == 700_000)));
+    }
+
+    [Theory]
+    [InlineData(false, """[0,["old"]]""")]
+    [InlineData(true, """[7,["new"]]""")]
+    public async Task An_import_from_Orleans_replaces_an_actor_only_if_it_is_told_to(bool replaces, string expected)
+    {
+        _things.Change("n0", note => note.Lines.Add("old"));
+        const string Line = """
+            {"name":"n0","state":{"$id":"1","$type":"A.Note, A","Rank":7,"Lines":{"$type":"List, mscorlib","$values":["new"]}}}
+            """;
+
+        await _things.Bank.Inspector.States.ImportAsync("Thing", [Line], new ImportOptions { Replaces = replaces });
+
+        Assert.Equal(expected, _things.Read("n0", note => (object[])[note.Rank, note.Lines]));
+    }
+
+    [Theory]
+    [InlineData("""{"name":"b","state":{"rank":1}}""", "has no member rank")]
+    [InlineData("""{"name":"b","state":{"Rank":"x"}}""", "does not fit Thing")]
+    [InlineData("""{"name":"b","state":null}""", "is null")]
+    [InlineData("""{"name":"a","state":{}}""", "has the name 'a' too")]
+    [InlineData("""{"name":"","state":{}}""", "1 to 255 characters")]
+    [InlineData("""{"name":"b","kind":"Account","state":{}}""", "not of Thing")]
+    [InlineData("""{"name":"b","version":2,"state":{}}""", "no migration from version 2")]
+    [InlineData("""{"name":"b","state":{"Lines":"$rows:0123456789abcdef:list:0:1:1"}}""", "not available")]
+    [InlineData("""{"name":"b","state":{""", "not one whole JSON object")]
+    [InlineData("[]", "not one whole JSON object")]
+    public async Task A_wrong_line_is_named_and_nothing_is_imported(string line, string reason)
+    {
+        var refusal = await Assert.ThrowsAsync<FormatException>(
+            () => _things.Bank.Inspector.States.ImportAsync("Thing", ["""{"name":"a","state":{}}""", "", line]));
+
+        Assert.Matches($"^Line 3 .*{reason}", refusal.Message);
+        Assert.Empty(_things.Bank.Machine.Actors);
+    }
+
+    [Fact]
+    public void A_feed_that_nobody_reads_stays_bounded_and_says_what_it_has_forgotten()
+    {
+        var feeds = _things.Store.Feeds;
+        feeds.Start("Thing");
+
+        for (var i = 0; i < ChangeFeeds.SpareRows + 1000; i++) feeds.Note("Thing", $"Thing/{i}");
+
+        var feed = feeds.Find("Thing")!;
+        Assert.InRange(feed.Rows, ChangeFeeds.SpareRows - 1000, ChangeFeeds.SpareRows);
+        Assert.Equal(feed.Floor + 1, feeds.After("Thing", 0).First().Number);
+        Assert.Equal((false, true), (HasChangesAfter(_things, feed.Floor - 1), HasChangesAfter(_things, feed.Floor)));
+    }
+
+    [Fact]
+    public void The_feed_of_a_removed_projection_ends_and_no_position_outlasts_that()
+    {
+        _things.Store.Feeds.Start("Thing");
+        Add(3);
+        var next = _things.Deploy<Note>();
+        Assert.True(HasChangesAfter(next, 3));
+
+        next.Pass(Sweeper.Grace);
+        next.Store.Feeds.Start("Thing");
+
+        Assert.Equal((0, false), (next.Store.Feeds.Bytes, HasChangesAfter(next, 3)));
+    }
+
+    [Fact]
+    public void Of_two_processes_only_one_saves_the_next_step_of_a_projection()
+    {
+        Outcome Save(long version) => _things.Store.Projections.Save(new() { Name = "copy", Revision = 1, Version = version });
+
+        Assert.Equal((true, true), (Save(1).HasResult, Save(2).HasRefused));
+    }
+
+    private static bool HasChangesAfter(Things<Note> things, long number)
+    {
+        var search = new SearchStates { Kind = "Thing", ChangedAfter = new FeedPosition { Number = number } };
+        var reader = new PageReader(things.Store, things.Bank.Catalog, group: 0, search);
+        reader.ReadChanges(cluster: default);
+        return reader.Page.Reached is not null;
+    }
+
+    private static ValueTask<List<string>> ExportAsync(Things<Note> things) =>
+        things.Bank.Inspector.States.ExportAsync("Thing").Select(actor => actor.Line).ToListAsync();
+
+    private void Add(int count)
+    {
+        for (var i = 0; i < count; i++) _things.Change($"n{i}", note => note.Rank = i);
+    }
+
+    internal sealed class Note
+    {
+        [Indexed] public int Rank { get; set; }
+        public StoredList<string> Lines { get; } = [];
+    }
+}
