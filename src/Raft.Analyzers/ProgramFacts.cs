@@ -16,7 +16,10 @@ internal sealed class ProgramFacts
     ];
 
     private static readonly string[] Changes =
-        ["Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Push", "Pop", "Enqueue", "Dequeue", "UnionWith"];
+    [
+        "Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Push", "Pop", "Enqueue", "Dequeue", "TryDequeue",
+        "UnionWith",
+    ];
 
     private readonly ConcurrentDictionary<ISymbol, bool> _changed = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<ISymbol, bool> _initializedWithComparer = new(SymbolEqualityComparer.Default);

@@ -14,7 +14,9 @@ internal sealed class StoredTypes(ProgramFacts facts, Action<DiagnosticDescripto
 
     public void Examine(ITypeSymbol type, ISymbol? holder = null, int depth = 0)
     {
-        if (depth > MaxDepth || type.Has("JsonConverter")) return;
+        // The converter of a stored collection writes its elements as any collection's are written.
+        var isStoredCollection = type.Interfaces.Any(one => one.Name == "IStoredCollection");
+        if (depth > MaxDepth || (type.Has("JsonConverter") && !isStoredCollection)) return;
         if (type.SpecialType == SpecialType.System_Object && holder is not null)
             report(ActorRules.Untyped, holder.Locations[0], [holder.FullName()]);
         if (type is IArrayTypeSymbol array) Examine(array.ElementType, holder, depth + 1);

@@ -14,7 +14,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     [
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
-        InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone,
+        InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed,
     ];
 
     /// <inheritdoc/>
@@ -28,6 +28,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterSymbolAction(ExamineType, SymbolKind.NamedType);
             start.RegisterOperationAction(ExamineState, OperationKind.PropertyReference);
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
+            start.RegisterOperationAction(IndexCheck.Examine, OperationKind.Invocation);
             start.RegisterOperationBlockAction(ExamineRandomness);
             start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
             start.RegisterSymbolStartAction(CompensationCheck.Begin, SymbolKind.NamedType);

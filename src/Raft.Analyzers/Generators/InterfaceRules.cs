@@ -41,6 +41,8 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Undone =
         New("RAFT023", "A method undoes an awaited command after a failure", DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor Unindexed = New("RAFT024", "A search names no index", DiagnosticSeverity.Error);
+
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
             helpLinkUri: "docs/actors/interfaces.md#diagnostics");

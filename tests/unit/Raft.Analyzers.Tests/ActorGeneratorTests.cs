@@ -17,6 +17,7 @@ public sealed class ActorGeneratorTests
         using System.Threading;
         using System.Threading.Tasks;
         using Raft.ReplicatedActors;
+        using Raft.ReplicatedActors.Collections;
         using Raft.ReplicatedActors.Typed;
 
         """;
@@ -29,7 +30,7 @@ public sealed class ActorGeneratorTests
     private const string Tally = "struct Tally { public int N; public void Add() => N++; public void Twice() { Add(); Add(); } "
         + "public Tally Next() { N++; return this; } public int Half() { var N = this.N; N /= 2; return N; } }";
 
-    private static readonly ImmutableArray<MetadataReference> References =
+    internal static readonly ImmutableArray<MetadataReference> References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Select(file => MetadataReference.CreateFromFile(file)),
@@ -104,6 +105,11 @@ public sealed class ActorGeneratorTests
         $"{Cart} {{ [NotStored] private readonly List<int> _cache = []; public async Task<int> Sum() => _cache.Count; "
         + "public async Task Add() => Note(); private void Note() => _cache.Add(1); }",
         "RAFT019: A [ReadOnly] method runs on another object, and does not see what commands put into _cache")]
+    [InlineData(
+        "interface I : IActor { [ReadOnly] Task<bool> Go(); } "
+        + "class C : ReplicatedActor<StoredQueue<int>>, I { public async Task<bool> Go() => State.TryDequeue(out _); }",
+        "RAFT016: C.Go is [ReadOnly]")]
+    [InlineData($"{Tally} class C : ReplicatedActor<StoredList<Tally>> {{ void Go() => State[0].Add(); }}", "RAFT022")]
     public async Task A_mistake_gets_one_diagnostic_that_says_what_to_do(string source, string expected) =>
         Assert.StartsWith(expected, Assert.Single(await ProblemsAsync(Generate(source))), StringComparison.Ordinal);
 

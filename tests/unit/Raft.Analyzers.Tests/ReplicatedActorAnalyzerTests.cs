@@ -34,6 +34,9 @@ public sealed class ReplicatedActorAnalyzerTests
         "void Do() => State.Paid.Add(new Card());",
         "RAFT010: CartState.Paid would lose a Card; put [JsonDerivedType(typeof(Card), \"Card\")] on Payment")]
     [InlineData("public SortedSet<int> Top { get; set; }", $"void Do() => State.Top = new({Reversed});", "RAFT011: CartState")]
+    [InlineData("", "readonly StoredList<int> _all = []; void Do() => _all.Add(1);", "RAFT007: Cart._all")]
+    [InlineData("public StoredDictionary<string, object> Tags { get; } = [];", "", "RAFT009: CartState.Tags")]
+    [InlineData("public StoredQueue<Payment> Paid { get; } = [];", "void Do() => State.Paid.Enqueue(new Card());", "RAFT010")]
     public async Task What_would_be_lost_is_reported(string state, string actor, string expected) =>
         Assert.StartsWith(expected, Assert.Single(await WarningsAsync(state, actor)), StringComparison.Ordinal);
 
@@ -50,6 +53,7 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData($"public SortedSet<int> Top {{ get; set; }} = new({Reversed});", $"void Do() => State.Top = new({Reversed});")]
     [InlineData("readonly List<int> _all = []; void Do() => _all.Add(1); public int A { get; private set; } public int B;", "")]
     [InlineData("public object Any;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
+    [InlineData("public StoredList<Shape> All { get; } = [];", "void Do() => State.All.Add(new Circle(1));")]
     public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
 
     [Fact]
@@ -70,6 +74,7 @@ public sealed class ReplicatedActorAnalyzerTests
             using System.Threading.Tasks;
             using Raft.Actors.StateMachines;
             using Raft.ReplicatedActors;
+            using Raft.ReplicatedActors.Collections;
             using Raft.ReplicatedActors.Hosting;
 
             record Payment;
