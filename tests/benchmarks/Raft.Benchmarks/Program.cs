@@ -8,6 +8,7 @@ using Raft.Benchmarks.Journals;
 using Raft.Benchmarks.Memory;
 using Raft.Benchmarks.Placement;
 using Raft.Benchmarks.Planning;
+using Raft.Benchmarks.Rows;
 using Raft.Benchmarks.State;
 using Raft.Benchmarks.Writes;
 
@@ -37,6 +38,10 @@ command.Add(RatesCommand.Create());
 command.Add(StateNode.Command());
 command.Add(EnginesCommand.Create());
 command.Add(EngineWorker.Create());
+command.Add(RowsCommands.Top());
+command.Add(RowsCommands.Writes());
+command.Add(RowsCommands.List());
+command.Add(RowsNode.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {
     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),

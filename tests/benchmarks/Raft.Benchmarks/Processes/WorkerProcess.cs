@@ -46,6 +46,15 @@ internal sealed class WorkerProcess : IAsyncDisposable
         return new WorkerProcess([program, .. args], [new(Pgo, Environment.GetEnvironmentVariable(Pgo) ?? "1")]);
     }
 
+    /// <summary>Starts a process with the settings of the runtime that a new web project has.</summary>
+    /// <param name="limit">The limit on its memory; null for none.</param>
+    /// <param name="args">The command and its arguments.</param>
+    public static WorkerProcess AsWebProject(MemoryLimit? limit, params string[] args)
+    {
+        var settings = Path.Combine(AppContext.BaseDirectory, "Processes", "web.runtimeconfig.json");
+        return new(limit?.Launcher ?? [], ["exec", "--runtimeconfig", settings, Build.Own.Benchmark(data: ""), .. args], []);
+    }
+
     /// <summary>Starts a process with the libraries of a build, and the settings of the runtime that its raft has.</summary>
     /// <param name="build">The build.</param>
     /// <param name="data">The folder of the cluster.</param>
