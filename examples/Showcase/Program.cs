@@ -1,4 +1,5 @@
 using Examples.Shared;
+using Npgsql;
 using Raft.Hosting;
 using Showcase.Chat;
 using Showcase.Game;
@@ -20,12 +21,21 @@ if (self is null)
 }
 
 self.Configure(builder, "showcase");
-builder.UseRaft(raft => raft.AddActors(actors => actors.AddGame()));
+var postgres = builder.Configuration.GetConnectionString("Orders") ?? "";
+builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(postgres));
+builder.UseRaft(raft => raft.AddActors(actors =>
+{
+    actors.AddGame();
+    if (postgres.Length == 0) return;
+    actors.Add<Order>().Project<Order, OrderState>(
+        "orders", services => new OrderTable(services.GetRequiredService<NpgsqlDataSource>()));
+}));
 builder.Services.AddSignalR();
 
 var app = builder.Build();
 app.MapGet("/", () => Results.LocalRedirect("~/raft/"));
 app.MapShop();
+app.MapOrders();
 app.MapHub<ChatHub>("/chat");
 app.MapGame();
 return await app.RunNodeAsync();

@@ -20,6 +20,8 @@ public sealed class ChatHub(IActorClient actors) : Hub
         }
     }
 
+    public Task<IReadOnlyList<Said>> History(string room, int first) => actors.Get<IRoom>(room).GetHistory(first);
+
     /// <summary>A client that reconnects, to any node, passes the last position that it got and misses nothing.</summary>
     public IAsyncEnumerable<ActorEvent<Said>> Watch(string room, EventPosition? after, CancellationToken cancellationToken) =>
         actors.Get<IRoom>(room).WatchAsync<Said>(after, cancellationToken);

@@ -58,6 +58,7 @@ public sealed class Cart : ReplicatedActor<CartState>, ICart
             Context.Tell(Context.Get<IProduct>(item.Product), product => product.Sell(item.Reservation), ifRefused: expire);
         }
 
+        Context.Tell(Context.Get<IOrder>(Context.NewGuid()), order => order.Place(Context.Name, State.Items));
         Context.Publish(new CheckedOut(State.Items));
         Context.Delete();
         return State.Items;

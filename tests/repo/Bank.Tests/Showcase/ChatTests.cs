@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;
 using Showcase.Chat;
@@ -9,7 +10,7 @@ namespace Showcase.Tests;
 public sealed class ChatTests
 {
     [Fact]
-    public async Task A_room_publishes_every_line_and_keeps_the_newest()
+    public async Task A_room_publishes_every_line_and_shows_the_newest()
     {
         var context = new ActorContext("general");
         var room = new Room { Context = context };
@@ -20,6 +21,18 @@ public sealed class ChatTests
         Assert.Equal(lines.Select(line => new PublishEvent(line)), context.Actions);
         Assert.Equal(lines[1..], await room.GetRecent());
     }
+
+    [Fact]
+    public void A_room_keeps_its_whole_history() => Simulate.Actors(actors => actors.Add<Room>()).Test(async test =>
+    {
+        var room = test.Actors.Get<IRoom>("general");
+        string[] texts = [.. Enumerable.Range(0, Room.MaxRecent + 2).Select(i => $"{i}")];
+
+        foreach (var text in texts) await room.Say("ann", text);
+
+        Assert.Equal(texts[1..], (await room.GetHistory(1)).Select(said => said.Text));
+        Assert.Empty(await room.GetHistory(int.MaxValue));
+    });
 
     [Theory]
     [InlineData("", "hello")]
@@ -41,5 +54,5 @@ public sealed class ChatTests
     }
 
     private static bool IsInOrder(RoomState room) =>
-        room.Recent.SequenceEqual(room.Recent.DistinctBy(said => said.Text).OrderBy(said => said.At));
+        room.History.SequenceEqual(room.History.DistinctBy(said => said.Text).OrderBy(said => said.At));
 }

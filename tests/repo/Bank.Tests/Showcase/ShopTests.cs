@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Typed;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;
@@ -11,7 +12,7 @@ public sealed class ShopTests
 {
     private static readonly Item Tea = new("tea", 2, Reservation: 1);
 
-    private readonly ActorSimulation _shop = Simulate.Actors(actors => actors.Add<Cart>().Add<Product>().Groups = 2);
+    private readonly ActorSimulation _shop = Simulate.Actors(actors => actors.Add<Cart>().Add<Product>().Add<Order>().Groups = 2);
 
     [Fact]
     public void An_item_is_reserved_and_published_and_expires_after_a_quarter_of_an_hour() => _shop.Test(async test =>
@@ -50,6 +51,20 @@ public sealed class ShopTests
 
         Assert.Equal(3, (await tea.GetStock()).Free);
         await Assert.ThrowsAsync<ActorRefusedException>(() => tea.Sell(number));
+    });
+
+    [Fact]
+    public void A_checkout_places_an_order_that_is_shipped_once() => _shop.Test(async test =>
+    {
+        await ThreeOfTeaAsync(test.Actors);
+        await test.Actors.Get<ICart>("ann").AddItem("tea", 2);
+        await test.Actors.Get<ICart>("ann").CheckOut();
+        await test.SettleAsync();
+
+        var (order, state) = Assert.Single((await test.Actors.States<IOrder, OrderState>().PageAsync(2)).Items);
+        Assert.Equal(("ann", Tea, OrderStatus.Open), (state.Customer, state.Items.Single(), state.Status));
+        await order.Ship("by bike");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => order.Ship("again"));
     });
 
     [Fact, Trait(Lane.Name, Lane.CI)]
