@@ -25,6 +25,12 @@
           href: actors/interfaces.md
         - name: State
           href: actors/state.md
+        - name: Stored collections
+          href: actors/collections.md
+        - name: Search, export and import
+          href: actors/search.md
+        - name: Projections
+          href: actors/projections.md
         - name: Calls, messages and transactions
           href: actors/calls.md
         - name: Reminders and timers
@@ -199,6 +205,8 @@
       href: design/values.md
     - name: Shapes and migrations
       href: design/shapes.md
+    - name: Indexes, projections and stored collections
+      href: design/search.md
     - name: Slots
       href: design/slots.md
     - name: The samples of Orleans
