@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Ordering;
@@ -110,6 +111,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     void IStoredCollection.Read(ref Utf8JsonReader json, JsonSerializerOptions options)
     {
         if (_elements.TryReadHandle(ref json, JsonTokenType.StartObject)) return;
+        RequireOrdinal(json);
         while (json.Read() && json.TokenType != JsonTokenType.EndObject)
         {
             var name = json.GetString()!;
@@ -130,6 +132,19 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         }
 
         json.WriteEndObject();
+    }
+
+    /// <summary>An ordinary dictionary stores its comparer as tabs after its bracket, and up to four are ordinal.</summary>
+    private static void RequireOrdinal(Utf8JsonReader json)
+    {
+        var mark = "{\t\t\t\t\t"u8;
+        var first = json;
+        if (!first.Read() || first.TokenStartIndex - json.TokenStartIndex < mark.Length) return;
+        using var stored = JsonDocument.ParseValue(ref json);
+        if (first.TokenType != JsonTokenType.EndObject && JsonMarshal.GetRawUtf8Value(stored.RootElement).StartsWith(mark))
+            throw new ActorDefinitionException(
+                "A dictionary was stored with a comparer, and a StoredDictionary would not find its keys in other spellings. "
+                + "Give the state a new [StateVersion], and a migration that gives the keys one spelling.");
     }
 
     private static string SortKeyOf(TKey key) => KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));

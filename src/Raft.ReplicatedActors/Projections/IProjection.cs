@@ -33,8 +33,8 @@ public interface IProjection<TState>
     /// Returns the highest version that the copy has got, or 0 if it has got none. If that is not what was delivered, because the
     /// copy was emptied or restored, a pass over all actors follows. It is asked before each batch.
     /// </summary>
-    /// <returns>Null if the copy can't tell, which is the default.</returns>
-    Task<long?> GetVersionAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
+    /// <returns>Null if the copy can't tell. After a restore, versions then rise only if the clock has not gone back.</returns>
+    Task<long?> GetVersionAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>The newest state of an actor, or its deletion.</summary>

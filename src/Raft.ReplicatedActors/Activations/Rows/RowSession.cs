@@ -29,11 +29,19 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     /// <summary>The number of elements that one command can change.</summary>
     public const int MaxRows = 2_000_000;
 
+    /// <summary>
+    /// Beyond this number, only elements with unknown members are remembered, so that a long loop holds no memory.
+    /// </summary>
+    private const int MaxRemembered = 4096;
+
     private readonly StateCodec _codec = StateCodec.Of(scheduler.Catalog.Codec);
     private readonly RowOverlay _changes = new(actor?.Rows?.Overlay);
 
     /// <summary>The stamps that each collection has had since the start.</summary>
     private readonly Dictionary<string, (long First, long Last)> _stamps = StampsOf(actor);
+
+    /// <summary>The unknown members of the elements that were read, which go along if the handler moves one.</summary>
+    private Dictionary<object, object?>? _read;
     private int _created;
 
     public bool KeepsChanges => job is { IsQuery: false };
@@ -54,6 +62,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             throw Outcomes.Unreadable(why).ToException();
         var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
         _codec.RequireWhole(row.Value.Memory, element);
+        var isRemembered = KeepsChanges && (unknown is not null || _read is not { Count: >= MaxRemembered });
+        if (isRemembered && element is not (null or string or ValueType))
+            (_read ??= new(ReferenceEqualityComparer.Instance))[element] = unknown;
         return element;
     }
 
@@ -61,6 +72,7 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     public ElementRow Encode<T>(T element, object? unknown)
     {
         using var inline = RowScopes.Enter(this);
+        if (element is not null && _read is not null) unknown = _read.GetValueOrDefault(element, unknown);
         var value = _codec.WriteState(element, unknown);
         return new ElementRow { Value = UnsafeByteOperations.UnsafeWrap(value), Shape = ShapeOf<T>().Id };
     }

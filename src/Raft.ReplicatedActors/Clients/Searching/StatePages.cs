@@ -62,16 +62,24 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
         }
     }
 
+    /// <summary>A search has many pages, and would hardly ever end if a full queue failed it.</summary>
     private AskGroup Asking(int group) => async (query, stop) =>
     {
-        try
+        for (var began = router.Retry.Clock(); ;)
         {
-            var asked = router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop);
-            return (await asked.ConfigureAwait(false)).Answer;
-        }
-        catch (RequestRefusedException e)
-        {
-            throw new RequestRefusedException($"Group {group} can't be searched; it may run an earlier release. {e.Message}");
+            try
+            {
+                var asked = router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop);
+                return (await asked.ConfigureAwait(false)).Answer;
+            }
+            catch (OverloadedException) when (router.Retry.Clock() - began < router.Retry.Timeout)
+            {
+                await router.Retry.Pause(RetryPause, stop).ConfigureAwait(false);
+            }
+            catch (RequestRefusedException e)
+            {
+                throw new RequestRefusedException($"Group {group} can't be searched; it may run an earlier release. {e.Message}");
+            }
         }
     };
 

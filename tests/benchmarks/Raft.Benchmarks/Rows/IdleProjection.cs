@@ -18,4 +18,6 @@ internal sealed class IdleProjection : IProjection<OrderState>
     }
 
     public Task RemoveOlderAsync(long version, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<long?> GetVersionAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
 }

@@ -27,6 +27,15 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void A_dictionary_that_ignores_case_does_not_become_a_stored_one()
+    {
+        var plain = new Things<OnlyCounts>();
+        plain.Change("a", state => state.Counts = new(StringComparer.OrdinalIgnoreCase) { ["Ann"] = 1 });
+
+        Fails.With<ActorFailedException>("with a comparer", () => plain.Deploy<Rows<Line>>().Read("a", state => state.Counts));
+    }
+
+    [Fact]
     public void A_build_that_lacks_the_member_keeps_its_rows()
     {
         var without = WithLine().Deploy<OnlyCounts>();
@@ -41,7 +50,8 @@ public sealed class CollectionDeployTests
         var plain = new Things<Plain<SignedLine>>();
         plain.Change("a", state => state.Lines.Add(new("one", "ann")));
         var rows = plain.Deploy<Rows<Line>>();
-        rows.Change("a", state => state.Lines.Insert(0, new("first")));
+        rows.Change("a", state => state.Lines.Add(new("first")));
+        rows.Change("a", state => (state.Lines[0], state.Lines[1]) = (state.Lines[1], state.Lines[0]));
         rows.Change("a", state => state.Lines[1] = state.Lines[1] with { Text = "two" });
 
         Assert.Equal(
@@ -122,7 +132,7 @@ public sealed class CollectionDeployTests
 
     internal sealed class OnlyCounts
     {
-        public Dictionary<string, int> Counts { get; } = [];
+        public Dictionary<string, int> Counts { get; set; } = [];
     }
 
     [StateVersion(2)]
