@@ -130,6 +130,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public virtual NamedActors ActorsOf(HostProcess process) => program.Catalogs.Options.ToActors("actors", Catalog) with
     {
         Count = new GroupCount(Catalog.Groups),
+
+        // A simulation must not write to a real database.
+        Projections = [],
         MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
     };
 
@@ -213,6 +216,10 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         { RequireDelivered.IsEmpty: false } => "ask whether a message was delivered",
         { Decision.Detach: not null } or { Move: not null } or { Prepared: not null } => "step of a move",
         { Decision.Resync: not null } => "resync the replicas",
+        { Decision.Indexed: { } indexed } => $"index {indexed.Actors.Count} actors",
+        { Decision.Sweep: not null } => "remove unused rows",
+        { HasStartFeed: true } => $"note the changes of {command.StartFeed}",
+        { SaveProjection: { } projection } => $"save the position of {projection.Name}",
         { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
         { Decision: not null } or { Part: not null } => "part of an outcome",
         { VersionUpgrade: not null } => "upgrade the version",

@@ -110,6 +110,8 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         await WhenAsync(() => _world.Groups.All(HasLeader)).ConfigureAwait(false);
         await PauseAsync(Moment).ConfigureAwait(false);
         await WhenAsync(() => _world.Groups.All(group => group.Effects!.AreDelivered)).ConfigureAwait(false);
+        if (_world.Groups[0].Workload is TestWorkload { IsProjected: false } workload)
+            await WhenAsync(() => workload.IsProjected).ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -152,8 +154,8 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         var limit = (_deadline > Now ? _deadline : Now) + MaxWait;
         if (!_world.RunUntil(limit, () => (next = _waits.FindIndex(static wait => wait.IsMet())) >= 0))
             throw new ScenarioException(
-                $"The test has waited {MaxWait.TotalHours} virtual hours: for an event that is not published, or for messages or "
-                + "effects that are never delivered.");
+                $"The test has waited {MaxWait.TotalHours} virtual hours: for an event that is not published, or for messages, "
+                + "effects or projected changes that are never delivered.");
         var met = _waits[next].Met;
         _waits.RemoveAt(next);
         met.SetResult();

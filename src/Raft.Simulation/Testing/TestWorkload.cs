@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
@@ -7,14 +8,23 @@ using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Testing;
 
-/// <summary>The actors of a test. Its handlers may fail, and its effects reach the program's receivers.</summary>
+/// <summary>The actors of a test. Its handlers may fail, and its effects and projections reach their receivers.</summary>
 /// <param name="program">The actors.</param>
 /// <param name="failures">Gets the exceptions of the handlers.</param>
 internal sealed class TestWorkload(ActorProgram program, List<Exception> failures) : ActorWorkload(program)
 {
-    private readonly int _maxActive = program.Catalogs.Options.MaxActiveActors;
+    private readonly ReplicatedActorsOptions _options = program.Catalogs.Options;
 
-    public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with { MaxActiveActors = _maxActive };
+    /// <summary>Whether each projection has got all changes.</summary>
+    public bool IsProjected => _options.Projections.All(projection =>
+    {
+        var (groups, kind) = (FinalMachines, Catalog.KindOf(projection.Actor).Name);
+        return groups[0].Store.Projections.Of(projection.Name) is { Shape: not 0, PassVersion: 0 } position
+            && position.Groups.All(one => one.Number == groups[one.Group].Store.Feeds.Find(kind)?.Last);
+    });
+
+    public override NamedActors ActorsOf(HostProcess process) =>
+        base.ActorsOf(process) with { MaxActiveActors = _options.MaxActiveActors, Projections = _options.Projections };
 
     /// <summary>The test makes the calls. The end of a run needs requests too, and this one changes nothing.</summary>
     public override Request NextRequest(int client, Random random) =>

@@ -46,6 +46,7 @@ internal sealed class SimulateOptions
         + "singletons, which hold the lease for Akka.Cluster; "
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
+        + "states, with indexes, stored collections and a projection; "
         + "group-count, where processes learn whether their service has one group or four; "
         + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "
@@ -140,6 +141,7 @@ internal sealed class SimulateOptions
             ("singletons", () => LeaseWorkload.WithSingletons),
             ("actors", () => Accounts.Simulation.ToOptions().Workload),
             ("slots", () => Accounts.Splitting.ToOptions().Workload),
+            ("states", () => Shelves.Simulation.ToOptions().Workload),
             ("placement", () => PlacedGroups.Stores),
             ("group-count", () => UnsetGroups.Simulation.ToOptions().Workload),
             ("backups", () => Payments.Simulation.ToOptions().Workload),

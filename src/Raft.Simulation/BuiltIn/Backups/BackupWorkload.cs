@@ -97,7 +97,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
 
     private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
     {
-        ActorStateMachine[] groups = [.. RestoredGroup.RestoreAll(Catalog, Group.World, snapshots)];
+        ActorStateMachine[] groups = [.. RestoredGroup.RestoreAll(Catalog, Group.World, snapshots).Select(one => one.Machine)];
         _restored.Add((Group.Loop.Now, PaymentsOf(groups)));
         _press.Check(new ActorStates(Catalog, groups), $"after a restore of the backup of {Group.Loop.Now.TotalSeconds:0.000} s");
     }

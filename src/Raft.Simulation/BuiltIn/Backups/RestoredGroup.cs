@@ -21,6 +21,7 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
     private readonly List<Effect> _outbox = [];
     private readonly Queue<Action> _work = [];
     private long _index;
+    private ReadOnlyMemory<byte> _result;
 
     private RestoredGroup(ActorCatalog catalog, SimulatedGroup former, ReadOnlyMemory<byte> snapshot)
     {
@@ -30,7 +31,10 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
         var wrapped = new ObservedStateMachine(former, node: null, _machine);
         new SnapshotReading((sessions, _) => _outbox.AddRange(sessions.Effects), wrapped).Read(snapshot, isLast: true);
         _machine.BeginTerm(this);
+        Settle();
     }
+
+    public ActorStateMachine Machine => _machine;
 
     public TimeSpan Now => TimeSpan.Zero;
 
@@ -68,7 +72,7 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
     public TraceParent? Trace => null;
 
     /// <summary>Restores all groups, and delivers the messages that were under way, which cause no further ones.</summary>
-    public static IEnumerable<ActorStateMachine> RestoreAll(
+    public static RestoredGroup[] RestoreAll(
         ActorCatalog catalog, SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
     {
         RestoredGroup[] groups = [.. world.Groups.Select(former => new RestoredGroup(catalog, former, snapshots[former.Number]))];
@@ -81,11 +85,11 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
             }
         }
 
-        return groups.Select(group => group._machine);
+        return groups;
     }
 
     public void Append(ReadOnlyMemory<byte> entry) =>
-        Post(() => _machine.Apply(new CommandContext(new LogIndex(++_index), Term, LogTime), entry));
+        Post(() => _result = _machine.Apply(new CommandContext(new LogIndex(++_index), Term, LogTime), entry));
 
     public bool KeepsKeysFrom(TimeSpan time) => false;
 
@@ -111,10 +115,18 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public void Resume(Action action) => Post(action);
 
-    private void Handle(ReadOnlyMemory<byte> command)
+    /// <returns>The result of the last entry.</returns>
+    public ReadOnlyMemory<byte> Handle(ReadOnlyMemory<byte> command)
     {
         Command = command;
         _machine.Decide(this);
+        Settle();
+        return _result;
+    }
+
+    /// <summary>Runs all that can run.</summary>
+    public void Settle()
+    {
         while (_work.TryDequeue(out var next)) next();
     }
 }

@@ -27,11 +27,13 @@ internal static class SimulationArrows
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "News"]),
         ("Connecting", ["Engine", "Network", "Clusters"]),
         ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("Shelving", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
             "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing", "News",
+            "Shelving",
         ]),
     ]) with
     {
