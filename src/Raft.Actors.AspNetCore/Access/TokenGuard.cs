@@ -69,14 +69,15 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
     /// <summary>A client can hold back the end of its body until its token is revoked, so the token counts only then.</summary>
     private async Task PrepareChangeAsync(HttpContext context, Caller caller, string? inApi, bool isWrite)
     {
-        var (request, aborted) = (context.Request, context.RequestAborted);
+        var (request, aborted, hasStates) = (context.Request, context.RequestAborted, LinesBody.IsExpected(context));
         var body = await (inApi == Roles.Transaction ? RequestBody.ReadTransactionAsync(request, aborted)
+            : hasStates ? LinesBody.ReadAsync(request, aborted)
             : isWrite ? RequestBody.ReadValueAsync(request, aborted)
             : RequestBody.ReadJsonAsync(request, aborted)).ConfigureAwait(false);
         context.Features.Set<IRequestBodyPipeFeature>(new ReadBody(PipeReader.Create(new ReadOnlySequence<byte>(body))));
         if (await tokens.FindAsync(BearerToken.Of(request), mayBeStale: false).ConfigureAwait(false) is null)
             throw Unauthorized(context);
-        if (!isWrite) await audit.RecordAsync(context, caller, body).ConfigureAwait(false);
+        if (!isWrite) await audit.RecordAsync(context, caller, hasStates ? default : body).ConfigureAwait(false);
 
         // A record would cost each keep-alive a log entry.
         if (isWrite && auditsWrites && inApi != Roles.KeepAlive)

@@ -52,10 +52,20 @@ internal sealed record KindAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailedMessageCountsAnswer? FailedMessages { get; init; }
 
+    [Description("The indexes; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<IndexAnswer>? Indexes { get; init; }
+
+    [Description("The projections; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ProjectionAnswer>? Projections { get; init; }
+
     public static KindAnswer Of(KindOverview kind) => new(
         kind.Name, kind.Actors, kind.Bytes, kind.CommandsPerMinute, CallsAnswer.Of(kind.Commands), CallsAnswer.Of(kind.Queries))
     {
         FailedMessages = FailedMessageCountsAnswer.Of(kind.FailedMessages),
+        Indexes = kind.Indexes is [] ? null : [.. kind.Indexes.Select(index => IndexAnswer.Of(index, kind))],
+        Projections = kind.Projections is [] ? null : [.. kind.Projections.Select(ProjectionAnswer.Of)],
     };
 }
 

@@ -64,11 +64,12 @@ internal sealed record ReplicatedActorAnswer(
         };
     }
 
-    private static JsonElement? Parse(ReadOnlyMemory<byte> state)
+    /// <summary>Returns null if a state is not JSON.</summary>
+    public static JsonElement? Parse(ReadOnlyMemory<byte> state, JsonDocumentOptions options = default)
     {
         try
         {
-            return JsonElement.Parse(state.Span);
+            return JsonElement.Parse(state.Span, options);
         }
         catch (JsonException)
         {

@@ -14,6 +14,12 @@ internal static class ApiLimits
     /// <summary>The maximum size of the JSON of a transaction: <c>raft.max-command-bytes</c> in Base64, and some room.</summary>
     public const int MaxTransactionBytes = 640 * 1024;
 
+    /// <summary>The maximum size of the lines of one import: a state of 64 MiB in Base64, and some room.</summary>
+    public const int MaxImportBytes = 96 * 1024 * 1024;
+
+    /// <summary>The maximum number of lines of one import.</summary>
+    public const int MaxImportLines = 10_000;
+
     /// <summary>How long a request may wait for a lock, in milliseconds. The store answers after this time.</summary>
     public const int MaxLockWaitMs = 30_000;
 

@@ -11,16 +11,17 @@ internal static class ActorFindings
     private static readonly Topic Messages = new("messages");
 
     private static readonly Finding Unchecked = Messages.Warning(
-        "A group of the actors did not respond, so its failed messages and stored types were not checked.",
+        "A group of the actors did not respond, so its failed messages, indexes and stored types were not checked.",
         "Run the doctor again when the other findings are resolved, or ask another process.");
 
     /// <summary>Ends within a few seconds, whichever nodes are down.</summary>
     public static async Task<IReadOnlyList<Finding>> GatherAsync(
-        Func<CancellationToken, Task<ActorsOverview>> overview, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<ActorsOverview>> getOverview, IndexFindings indexes, CancellationToken cancellationToken)
     {
         try
         {
-            return [.. Of(await overview(cancellationToken).ConfigureAwait(false))];
+            var overview = await getOverview(cancellationToken).ConfigureAwait(false);
+            return [.. Of(overview), .. await indexes.CompareAsync(overview, cancellationToken).ConfigureAwait(false)];
         }
         catch (RaftClientException)
         {
@@ -34,18 +35,29 @@ internal static class ActorFindings
             yield return new Topic("stored types").Problem(
                 sentence, "The stored data is intact. Roll back, or deploy a build that reads it: see docs/actors/change.md.");
 
+        foreach (var finding in overview.Kinds.SelectMany(kind => IndexFindings.OfBuilds(kind).Concat(OfProjections(kind))))
+            yield return finding;
+
         var failed = overview.Kinds.SelectMany(OfKind).ToArray();
         foreach (var finding in failed) yield return finding;
         if (overview.SilentGroups.Count > 0) yield return Unchecked with { Groups = overview.SilentGroups };
         else if (failed.Length == 0) yield return Messages.Ok("No actor has a failed message.");
         if (overview.AwaitingUpgrade.Count == 0) yield break;
         yield return new Topic("upgrade").Note(
-            "Failed messages are not parked, nor stored types recorded, until all members run this release and have responded.",
+            "There are no indexes, projections or stored collections until all members run this release and have responded. "
+            + "With a member from before release 0.4, failed messages are not parked either, nor stored types recorded.",
             "Finish the rolling update, and start the members that are down.") with
         {
             Groups = overview.AwaitingUpgrade,
         };
     }
+
+    private static IEnumerable<Finding> OfProjections(KindOverview kind) =>
+        from projection in kind.Projections
+        where projection.Problem is not null
+        select new Topic("projections").Warning(
+            $"The projection {projection.Name} of {kind.Name} fails, so its copy is out of date. {projection.Problem}",
+            "Remove the cause. The projection is tried again, and then catches up by itself.");
 
     /// <summary>The commands name no kind: a stored name can be any text, and advice gets pasted into shells.</summary>
     private static IEnumerable<Finding> OfKind(KindOverview kind)

@@ -112,7 +112,7 @@ internal static class ApiDocument
         // ASP.NET Core has found those of the path; the document describes them better.
         operation.Parameters =
             [.. document.Parameters, .. operation.Parameters?.Where(p => p.In != ParameterLocation.Path) ?? []];
-        if (document.Body is not null) operation.RequestBody = BodyOf(document, Binary, Bytes());
+        if (document.Body is not null) operation.RequestBody = BodyOf(document, document.BodyType ?? Binary, Bytes());
         if (document.JsonBody is { } json) operation.RequestBody = BodyOf(document, Json, json);
 
         foreach (var (status, response) in operation.Responses ?? [])

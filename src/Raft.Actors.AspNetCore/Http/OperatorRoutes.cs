@@ -55,7 +55,9 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
             : DiagnoseAsync(group.Of(request), cancellationToken);
         var ofActors = inspector is null
             ? []
-            : await ActorFindings.GatherAsync(inspector().GetOverviewAsync, cancellationToken).ConfigureAwait(false);
+            : await ActorFindings
+                .GatherAsync(inspector().GetOverviewAsync, new(inspector().States.CheckIndexesAsync), cancellationToken)
+                .ConfigureAwait(false);
         var (facts, findings) = await ofGroups.ConfigureAwait(false);
         Finding[] all = [.. findings, .. ofActors, .. OfHost];
         return RaftJson.Answer(DoctorAnswer.Of(facts, [.. all.OrderByDescending(one => one.Severity)]));

@@ -79,6 +79,7 @@ internal sealed class OriginGuard(IReadOnlyList<string> hosts, string howToList)
         !HttpMethods.IsPost(context.Request.Method)
         || context.GetEndpoint() is not RouteEndpoint
         || RequestBody.IsJson(context.Request)
+        || LinesBody.IsDeclared(context)
         || ProgramRequests.IsEmptyPost(context.Request)
             ? null
             : KnownProblems.Problem(

@@ -16,7 +16,7 @@ namespace Raft.Actors.AspNetCore.Http;
 internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
 {
     /// <param name="routes">The route group at the prefix of the API.</param>
-    /// <param name="allowChanges">Whether failed messages can be resent and discarded.</param>
+    /// <param name="allowChanges">Whether failed messages can be resent and discarded, and states imported.</param>
     public void Map(IEndpointRouteBuilder routes, bool allowChanges)
     {
         routes.MapGet("/kinds", KindsAsync).Produces<KindsAnswer>().Documented(ReplicatedActorDocument.Kinds);
@@ -24,6 +24,7 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         routes.MapGet("/kinds/{kind}/actor", FindAsync)
             .Produces<ReplicatedActorAnswer>()
             .Documented(ReplicatedActorDocument.Find);
+        new StateRoutes(inspector).Map(routes, allowChanges);
         new FailedMessageRoutes(inspector).Map(routes, allowChanges);
     }
 

@@ -65,7 +65,8 @@ internal static class RequestBody
         return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
     }
 
-    private static async Task<ReadOnlyMemory<byte>> ReadAsync(
+    /// <summary>Reads a body of at most some bytes.</summary>
+    public static async Task<ReadOnlyMemory<byte>> ReadAsync(
         HttpRequest request, int limit, Func<RequestProblemException> tooLarge, CancellationToken cancellationToken)
     {
         if (request.ContentLength > limit) throw tooLarge();

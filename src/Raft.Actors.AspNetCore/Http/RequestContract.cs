@@ -40,14 +40,15 @@ internal sealed class RequestContract
         if (isRepeatable) _acceptedHeaders = [.. _acceptedHeaders, ApiNames.IdempotencyKeyHeader];
     }
 
-    /// <summary>Adds the check to a route, unless it only reads. As a filter, it runs after the checks of access.</summary>
+    /// <summary>Adds the check to a change or a strict read. As a filter, it runs after the checks of access.</summary>
     /// <param name="endpoint">The route. Its metadata has the parameters that it shares with others.</param>
     /// <param name="document">Its documentation.</param>
     /// <returns>Whether the route has got the check.</returns>
     public static bool TryEnforce(EndpointBuilder endpoint, RouteDocument document)
     {
         string[] methods = [.. endpoint.Metadata.OfType<IHttpMethodMetadata>().SelectMany(known => known.HttpMethods)];
-        if (methods.All(method => HttpMethods.IsGet(method) || HttpMethods.IsHead(method))) return false;
+        var isRead = methods.All(method => HttpMethods.IsGet(method) || HttpMethods.IsHead(method));
+        if (isRead && !document.IsStrictRead) return false;
         var contract = new RequestContract(
             document, endpoint.Metadata.OfType<OpenApiParameter>(), document.IsRepeatable || !methods.Any(HttpMethods.IsPost));
         endpoint.FilterFactories.Add((_, next) => context => contract.CheckAsync(context, next));
@@ -74,6 +75,7 @@ internal sealed class RequestContract
     {
         var request = context.HttpContext.Request;
         if (request.QueryString.HasValue) CheckQuery(request);
+        if (_document.IsStrictRead) return next(context);
         CheckHeaders(request.Headers);
         return _document.Body is null && ProgramRequests.MayHaveBody(request) ? CheckBodyAsync(context, next) : next(context);
     }
@@ -87,7 +89,7 @@ internal sealed class RequestContract
         foreach (var (name, values) in request.Query)
         {
             if (!_parameters.Contains(name, StringComparer.OrdinalIgnoreCase)) throw Unknown("parameter", name);
-            RequireOneValue("parameter", name, values);
+            if (!_document.IsStrictRead) RequireOneValue("parameter", name, values);
         }
     }
 

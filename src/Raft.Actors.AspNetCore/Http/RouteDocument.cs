@@ -22,6 +22,12 @@ internal sealed record RouteDocument(string Id, string Tag, string Summary)
     /// <summary>The description of a raw request body; null if the request has none.</summary>
     public string? Body { get; init; }
 
+    /// <summary>The content type of that body; null for any bytes.</summary>
+    public string? BodyType { get; init; }
+
+    /// <summary>Whether this read refuses unknown parameters too, because ignoring one would widen what it finds.</summary>
+    public bool IsStrictRead { get; init; }
+
     /// <summary>
     /// The schema of a JSON request body; null if the request has none. The server also accepts an empty body, but only with the
     /// JSON content type, which clients send only together with a body.

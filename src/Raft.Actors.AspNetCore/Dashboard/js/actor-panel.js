@@ -1,5 +1,5 @@
 // One replicated actor: its state, its reminders and its last commands.
-import { send } from "./api.js";
+import { parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, renew } from "./dom.js";
 
@@ -38,7 +38,7 @@ export class ActorPanel {
     try {
       const query = new URLSearchParams({ name: asked.name, consistency: "stale" });
       const text = await (await send("GET", `kinds/${encodeURIComponent(asked.kind)}/actor?${query}`)).text();
-      parts = partsOf(JSON.parse(text), textOf(text));
+      parts = partsOf(JSON.parse(text), JSON.stringify(parseAsWritten(text).state, null, 2));
     } catch (e) {
       parts = [make("p", { className: "problem", textContent: e.message })];
     }
@@ -89,10 +89,4 @@ function tableOf(commands) {
 function timeOf(seconds) {
   if (seconds < 120) return `${Math.max(0, Math.round(seconds))} s`;
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
-
-/** The state of an answer as indented JSON. Numbers stay as they were written, where the browser can do that. */
-function textOf(answer) {
-  const asWritten = (key, value, { source }) => (typeof value === "number" ? JSON.rawJSON(source) : value);
-  return JSON.stringify(JSON.parse(answer, JSON.rawJSON ? asWritten : undefined).state, null, 2);
 }

@@ -1,9 +1,10 @@
-// The search for replicated actors by kind and name. The address says which kind and which actor are open.
+// The search for replicated actors by kind, name and index. The address says which kind and which actor are open.
 import { showActors } from "./actor-links.js";
 import { ActorPanel } from "./actor-panel.js";
-import { get } from "./api.js";
+import { get, parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, refill, say } from "./dom.js";
+import { IndexSearch, summaryOf } from "./index-search.js";
 import { poll } from "./poll.js";
 import { views } from "./views.js";
 
@@ -12,6 +13,7 @@ const page = 50;
 
 export class Actors {
   #panel = new ActorPanel();
+  #search = new IndexSearch(() => this.#restart());
   #kinds = [];
   /** The kind in the address, which may come before the kinds do; and the one that is listed. */
   #wanted = null;
@@ -26,7 +28,8 @@ export class Actors {
       views.select("actors", target.value);
       this.#open(target.value, "");
     });
-    byId("actor-prefix").addEventListener("input", () => this.#find());
+    byId("actor-prefix").addEventListener("input", () => (this.#search.submitted ? this.#restart() : this.#find()));
+    this.#search.start();
     byId("more-actors").addEventListener("click", () => this.#more());
     byId("actors").hidden = false;
     views.onAddress("actors", ([kind, ...name]) => this.#open(kind, name.join("/")));
@@ -34,13 +37,14 @@ export class Actors {
   }
 
   takeKinds(kinds) {
-    this.#kinds = kinds.map(({ kind }) => kind);
-    refill(byId("actor-kind"), this.#kinds.map(kind => make("option", { value: kind, textContent: kind })));
+    this.#kinds = kinds;
+    refill(byId("actor-kind"), kinds.map(({ kind }) => make("option", { value: kind, textContent: kind })));
     this.#chooseKind();
   }
 
+  /** A search is not repeated: it asks the leader of every group, and its pages would move under the reader. */
   async #refresh() {
-    await Promise.all([this.#find(), this.#panel.refresh()]);
+    await Promise.all([this.#search.submitted ? null : this.#find(), this.#panel.refresh()]);
   }
 
   #open(kind, name) {
@@ -52,10 +56,21 @@ export class Actors {
   }
 
   #chooseKind() {
-    const kind = this.#kinds.includes(this.#wanted) ? this.#wanted : this.#kinds[0] ?? null;
+    const { kind = null, indexes = [] } = this.#kinds.find(one => one.kind === this.#wanted) ?? this.#kinds[0] ?? {};
     byId("actor-kind").value = kind ?? "";
-    if (kind === this.#kind) return;
-    [this.#kind, this.#found, this.#next] = [kind, [], null];
+    if (kind !== this.#kind) {
+      this.#kind = kind;
+      this.#search.reset();
+      this.#restart();
+    }
+    this.#search.offer(indexes);
+  }
+
+  #restart() {
+    [this.#found, this.#next] = [[], null];
+    this.#asked += 1;
+    say(byId("match-count"), "");
+    say(byId("no-actors"), "");
     this.#draw();
     if (views.shows("actors")) this.#find();
   }
@@ -71,30 +86,46 @@ export class Actors {
 
   async #ask(before, limit, from = {}) {
     const asked = ++this.#asked;
-    const kind = this.#kind;
-    const prefix = byId("actor-prefix").value;
-    if (!kind) return;
-    let silent;
-    try {
-      const query = new URLSearchParams({ prefix, limit, partial: true, ...from });
-      const answer = await get(`kinds/${encodeURIComponent(kind)}?${query}`);
-      if (asked !== this.#asked) return;
-      this.#found = [...before, ...answer.actors];
-      this.#next = answer.next;
-      silent = answer.silentGroups;
-      say(byId("no-actors"), silent ? `The list is incomplete: there is no response from ${silent.join(", ")}.`
-        : prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`);
-    } catch (e) {
-      say(byId("no-actors"), e.message);
-    }
-    byId("no-actors").hidden = this.#found.length > 0 && !silent;
+    const parameters = { prefix: byId("actor-prefix").value, limit, ...from };
+    if (!this.#kind) return;
+    const answer = await (this.#search.submitted ? this.#match(parameters) : this.#list(parameters))
+      .catch(e => ({ trouble: e.message }));
+    if (asked !== this.#asked) return;
+    if (answer.actors) [this.#found, this.#next] = [[...before, ...answer.actors], answer.next];
+    say(byId("no-actors"), answer.trouble ?? answer.ifNone);
+    byId("no-actors").hidden = this.#found.length > 0 && !answer.trouble;
+    const count = this.#found.length.toLocaleString("en");
+    say(byId("match-count"), answer.trouble ? "" : this.#next === null ? `Found: ${count}` : `The first ${count} are shown.`);
     this.#draw();
+  }
+
+  async #list(parameters) {
+    const [kind, { prefix }] = [this.#kind, parameters];
+    const query = new URLSearchParams({ ...parameters, partial: true });
+    const { actors, next, silentGroups } = await get(`kinds/${encodeURIComponent(kind)}?${query}`);
+    return {
+      actors: actors.map(({ name, group, bytes }) => ({ name, about: `${sizeOf(bytes)}, ${group}` })),
+      next,
+      trouble: silentGroups && `The list is incomplete: there is no response from ${silentGroups.join(", ")}.`,
+      ifNone: prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`,
+    };
+  }
+
+  async #match(parameters) {
+    const [kind, { index, conditions, descending, skipsMember }] = [this.#kind, this.#search.submitted];
+    if (skipsMember) return { trouble: "A tuple is searched from its first member: put each “is” before the other conditions." };
+    if (this.#search.isBuilding) return { trouble: `The index ${index} is being built. The search runs when it is complete.` };
+    const query = new URLSearchParams([...conditions, ...Object.entries({ ...parameters, index, descending })]);
+    const answer = await send("GET", `kinds/${encodeURIComponent(kind)}/search?${query}`);
+    const { actors, next } = parseAsWritten(await answer.text());
+    return { actors: actors.map(one => ({ name: one.name, about: summaryOf(one, index) })), next, ifNone: `No ${kind} matches.` };
   }
 
   #draw() {
     const kind = this.#kind;
     byId("more-actors").hidden = this.#next === null;
-    showActors(byId("actor-list"), this.#found.map(({ name, group, bytes }) =>
-      ({ kind, name, label: name, about: `${sizeOf(bytes)}, ${group}`, isOpen: this.#panel.shows(kind, name) })));
+    byId("actor-list").classList.toggle("has-states", this.#search.submitted !== null);
+    showActors(byId("actor-list"), this.#found.map(({ name, about }) =>
+      ({ kind, name, label: name, about, isOpen: this.#panel.shows(kind, name) })));
   }
 }

@@ -67,6 +67,12 @@ export const post = (path, body = {}) =>
 
 export const get = async path => (await send("GET", path)).json();
 
+/** Parses JSON that is only shown again. Numbers stay as they were written, where the browser can do that. */
+export function parseAsWritten(text) {
+  const asWritten = (key, value, { source }) => (typeof value === "number" ? JSON.rawJSON(source) : value);
+  return JSON.parse(text, JSON.rawJSON ? asWritten : undefined);
+}
+
 /** Reads from the store. In slow motion a linearizable read would add heartbeats to the picture, or wait for ever. */
 export function read(path, parameters = {}) {
   const query = new URLSearchParams({ ...parameters, ...(nodeClock.isSlow ? { consistency: "stale" } : {}) }).toString();

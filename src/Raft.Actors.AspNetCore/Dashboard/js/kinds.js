@@ -3,6 +3,7 @@ import { showActors } from "./actor-links.js";
 import { addressOf } from "./address.js";
 import { get } from "./api.js";
 import { sizeOf } from "./bytes.js";
+import { Derived } from "./derived.js";
 import { byId, make, renew, say, tableOf } from "./dom.js";
 import { poll } from "./poll.js";
 import { views } from "./views.js";
@@ -11,6 +12,7 @@ const pause = 3000;
 
 export class Kinds {
   #onAnswer;
+  #derived = new Derived();
   #table = tableOf("kinds", "Kinds of actors", [
     "Kind", "#Actors", "#Size", "#Commands per minute", "#Command latency", "#Query latency", "#Refused", "#Failed",
     "#Unanswered"]);
@@ -22,6 +24,7 @@ export class Kinds {
 
   start() {
     byId("kinds-about").before(this.#table.element);
+    this.#derived.start();
     byId("actor-kinds").hidden = false;
     poll(() => views.shows("actor-kinds"), () => this.#refresh(), pause);
   }
@@ -38,6 +41,7 @@ export class Kinds {
 
   #draw({ kinds, busiest, processes, silentGroups }) {
     renew(this.#table.rows, kinds.map(rowOf));
+    this.#derived.draw(kinds);
     const missing = silentGroups ? `Not counted, because no replica responds: ${silentGroups.join(", ")}. ` : "";
     say(byId("kinds-about"),
       `${missing}Latencies are median and 99th percentile. Calls since the start of ${processes.join(", ")}.`);

@@ -49,7 +49,10 @@ public sealed class ActorFindingsTests
     [Fact]
     public async Task A_group_that_does_not_answer_is_a_warning_and_no_failure_of_the_doctor()
     {
-        var findings = await ActorFindings.GatherAsync(_ => throw new OverloadedException("Not now."), CancellationToken.None);
+        var findings = await ActorFindings.GatherAsync(
+            _ => throw new OverloadedException("Not now."),
+            new IndexFindings((_, _, _) => throw new InvalidOperationException()),
+            CancellationToken.None);
 
         Assert.Equal(Severity.Warning, Assert.Single(findings).Severity);
     }

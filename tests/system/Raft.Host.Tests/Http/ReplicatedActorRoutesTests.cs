@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http.Documents;
@@ -26,7 +27,8 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         await service.Actors.Get<Account>("ann").AskAsync(new Deposit(1));
         var document = await ReadDocument.FetchAsync(_http, "/openapi/v1.json");
         var problems = new List<string>();
-        var operations = ReadDocument.Operations(document).Where(o => o.Path.Contains("/kinds", StringComparison.Ordinal));
+        var operations = ReadDocument.Operations(document).Where(o => o.Path.Contains("/kinds", StringComparison.Ordinal))
+            .Where(o => o.Said.Tags!.All(tag => tag.Name != StateDocument.Tag));
         foreach (var operation in operations)
         {
             foreach (var optional in (operation.Said.Parameters ?? []).Where(p => !p.Required).Prepend(null))

@@ -112,11 +112,11 @@ public sealed partial class RequestContractTests(SharedNode shared, PrinterServi
         Assert.NotEmpty(routes);
         foreach (var line in routes.Select(route => $"{Placeholder().Replace(route, "7")}?{query}"))
         {
-            await RefusesAsync(http, $"{line}dryRun=true", "{}", header: null, "unknown parameter 'dryRun'");
+            await RefusesAsync(http, $"{line}pretend=true", "{}", header: null, "unknown parameter 'pretend'");
             await RefusesAsync(http, line, "{}", "If-Range: \"7\"", "unknown header 'If-Range'");
 
-            // The body of a PUT is a value.
-            if (!line.StartsWith("PUT", StringComparison.Ordinal))
+            // The body of a PUT is a value, and that of an import has lines.
+            if (!line.StartsWith("PUT", StringComparison.Ordinal) && !line.Contains("/import?", StringComparison.Ordinal))
                 await RefusesAsync(http, line, """{"dryRun":true}""", header: null, "unknown field 'dryRun'");
         }
     }
