@@ -297,6 +297,7 @@ internal sealed class NodeApi : IDisposable
     private static string CommandThatShows(HttpRequestMessage request) =>
         IsOfLeaseOrLock(request) ? "lease list"
         : request.RequestUri!.OriginalString.StartsWith("/api/messages/", StringComparison.Ordinal) ? "messages"
+        : AreaOf(request) == "kinds" ? "kinds"
         : "status";
 
     private sealed record Outcome(HttpResponseMessage? Response, CommandFailedException? Failure);

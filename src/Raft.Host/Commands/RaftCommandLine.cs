@@ -28,9 +28,13 @@ internal static class RaftCommandLine
     /// <summary>Creates the command line with a <c>kv</c> command that uses other streams.</summary>
     /// <param name="keyValue">The <c>kv</c> command.</param>
     /// <param name="environment">The variables of the commands that run a node or work on its files.</param>
-    internal static RootCommand Create(Command keyValue, Func<string, string?> environment)
+    /// <param name="openInput">Opens the standard input of <c>import</c>; null for that of the process.</param>
+    /// <param name="openOutput">Opens the standard output of <c>export</c>; null for that of the process.</param>
+    internal static RootCommand Create(
+        Command keyValue, Func<string, string?> environment, Func<Stream>? openInput = null, Func<Stream>? openOutput = null)
     {
-        var topics = Topics(keyValue, environment);
+        var topics = Topics(
+            keyValue, environment, openInput ?? Console.OpenStandardInput, openOutput ?? Console.OpenStandardOutput);
         var root = new RootCommand("Raft consensus on Akka.NET: a replicated key-value store.");
         foreach (var (command, _) in topics.SelectMany(topic => topic.Commands)) root.Add(command);
         var help = root.Options.OfType<HelpOption>().Single();
@@ -44,7 +48,8 @@ internal static class RaftCommandLine
     /// <summary>Parses a line as typed, without the name of the program.</summary>
     public static ParseResult Parse(RootCommand root, string line) => root.Parse(line, Literally);
 
-    private static HelpTopic[] Topics(Command keyValue, Func<string, string?> environment) =>
+    private static HelpTopic[] Topics(
+        Command keyValue, Func<string, string?> environment, Func<Stream> openInput, Func<Stream> openOutput) =>
     [
         new(
             "Run",
@@ -66,7 +71,7 @@ internal static class RaftCommandLine
             (DoctorCommand.Create(), "Say what is wrong with the cluster, and what to do"),
             (LogCommand.Create(), "Show entries of a node's log"),
             (ActorsCommand.Create(), "Show the actor tree of a node"),
-            (KindsCommand.Create(), "Show the replicated actors of a service")),
+            (KindsCommand.Create(), "Show or search the replicated actors of a service")),
         new(
             "Operate",
             (MembersCommand.Create(), "List, add, promote, remove or replace members"),
@@ -75,6 +80,8 @@ internal static class RaftCommandLine
             (DrainCommand.Create(), "Move all replicas off a process of a service"),
             (EffectsCommand.Create(), "List or drop the effects that a service can't deliver"),
             (MessagesCommand.Create(), "List, resend or discard the failed messages of actors"),
+            (ExportCommand.Create(openOutput), "Write the states of a kind of actors as JSON lines"),
+            (ImportCommand.Create(openInput), "Give actors the states of JSON lines"),
             (TransferCommand.Create(), "Transfer leadership to another node"),
             (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),
             (BackupCommand.Create(), "Write the state of a running cluster to a file"),

@@ -38,6 +38,7 @@ internal static class KindsText
         }
 
         WriteTrouble(output, answer);
+        StatesText.WriteDerived(output, answer.Kinds);
         if (answer.Busiest.Count == 0) return;
         output.WriteLine();
         Terminal.WriteTable(output, BusyHeadings, answer.Busiest.Select(actor => new TableRow(

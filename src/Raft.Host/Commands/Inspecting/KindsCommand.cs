@@ -21,22 +21,31 @@ internal static class KindsCommand
         var name = TextOption.Argument("NAME", "Show this actor: its state, its reminders and its last commands.");
         var prefix = TextOption.Create("--prefix", "With KIND: list only actors whose names start with this text.");
         var after = TextOption.Create(
-            "--after", "With KIND: continue a listing after this name, which the previous page printed.");
+            "--after", "With KIND: continue a listing or a search with what the previous page printed.");
         var limit = NumberOption.Create(
             "--limit", "With KIND: maximum number of actors to show.", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
         var consistency = KeyValueCommands.Consistency();
         var command = new ClientCommand(
             "kinds",
             "Show the replicated actors of a service: all kinds with their calls and the busiest actors, the actors of one kind, "
-            + "or one actor. --node is the URL of the service's dashboard, such as http://localhost:5101/raft.",
+            + "those that an index finds, or one actor. --node is the URL of the service's dashboard, such as "
+            + "http://localhost:5101/raft.",
             "the response of /api/kinds")
         {
             kind, name, prefix, after, limit, consistency,
         };
+        var search = new KindSearch(prefix, after, limit);
+        foreach (var option in search.Options) command.Add(option);
+        command.Validators.Add(line =>
+        {
+            var namesKind = line.GetValue(kind) is { Length: > 0 } && line.GetValue(name) is null;
+            if (search.ProblemOf(line, namesKind, consistency) is { } problem) line.AddError(problem);
+        });
         return command.Does(
             (call, cancellationToken) => (call.Parsed.GetValue(kind), call.Parsed.GetValue(name)) switch
             {
                 (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
+                ({ } one, null) when search.IsAsked(call.Parsed) => search.RunAsync(call, one, cancellationToken),
                 ({ } one, null) => ListAsync(
                     call, $"{PathOf(one)}?partial=true&{call.QueryOf(prefix, after, limit)}", cancellationToken),
                 ({ } one, { } actor) => call.ShowAsync<ReplicatedActorAnswer>(
@@ -56,12 +65,15 @@ internal static class KindsCommand
         throw new CommandFailedException($"the list is incomplete: there is no response from {names}.", ExitCode.NotNow);
     }
 
+    /// <summary>Says how to get the next page, if there is one.</summary>
+    public static Task OfferMoreAsync(ClientCall call, string? next) => call.IsJson || next is null
+        ? Task.CompletedTask
+        : call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'");
+
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
     {
         var page = await call.ShowAsync<ActorPageAnswer>(path, KindsText.Write, cancellationToken).ConfigureAwait(false);
-        if (!call.IsJson && page.Next is { } next)
-            await call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'")
-                .ConfigureAwait(false);
+        await OfferMoreAsync(call, page.Next).ConfigureAwait(false);
         RequireWhole(page.SilentGroups);
     }
 

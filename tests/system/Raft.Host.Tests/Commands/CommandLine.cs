@@ -54,7 +54,10 @@ internal static class CommandLine
     {
         using var raw = new MemoryStream();
         var root = RaftCommandLine.Create(
-            KeyValueCommands.Create(() => new MemoryStream(input), () => raw, isTerminal), variables.GetValueOrDefault);
+            KeyValueCommands.Create(() => new MemoryStream(input), () => raw, isTerminal),
+            variables.GetValueOrDefault,
+            () => new MemoryStream(input),
+            () => raw);
         using var output = new StringWriter();
         using var error = new StringWriter();
         var console = new InvocationConfiguration
