@@ -30,6 +30,7 @@ public sealed class IndexSearchTests(Dashboard dashboard, OrderService service) 
         await page.Page.ClickAsync("#more-actors");
         await Expect(found).ToHaveCountAsync(55);
 
+        page.Expected = "status of 400";
         await page.Page.FillAsync("#conditions input", "five");
         await page.Button("Search").ClickAsync();
         await Expect(page.Page.Locator("#no-actors")).ToContainTextAsync("needs a number");
@@ -62,7 +63,7 @@ public sealed class IndexSearchTests(Dashboard dashboard, OrderService service) 
         await page.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
 
         await Expect(page.Page.Locator("#actor-list .key-name")).ToHaveTextAsync("nobody");
-        Assert.True(await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+        Assert.True(await page.OverflowAsync() <= 0);
         await LookTests.HasNoViolationAsync(page.Page);
     }
 }

@@ -23,7 +23,7 @@ public sealed class StateRoutesTests(OrderService service) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Each_operation_does_by_its_example_what_the_document_says()
     {
         await service.PlaceAsync("o-17", "ann", 120);
