@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Ordering;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
@@ -19,6 +20,7 @@ namespace Raft.ReplicatedActors.Indexes;
 internal sealed class IndexCode(Shape shape)
 {
     private const int MaxMembers = 10_000;
+    private const int MaxTypes = 500;
     private const BindingFlags All = Fields.Own | BindingFlags.Static;
 
     private static readonly string[] Varying =
@@ -32,12 +34,21 @@ internal sealed class IndexCode(Shape shape)
     private readonly Dictionary<MemberInfo, int> _seen = [];
     private readonly Queue<MemberInfo> _open = new();
     private readonly Queue<FieldInfo> _read = new();
+    private readonly List<Type> _types = [];
+
+    /// <summary>Whether the code calls .NET, which may call back into any object that it gets.</summary>
+    private bool _callsOut;
 
     /// <summary>Whether the code runs only to create a state, where it may use the date.</summary>
     private bool _isCreating;
 
     /// <summary>Something that the member reads although it is not a part of the state; null if there is nothing.</summary>
     public string? Outside { get; private set; }
+
+    /// <summary>
+    /// Whether an initializer or a migration uses the date or chance, so that two readings of a state may differ.
+    /// </summary>
+    public bool MayVary { get; private set; }
 
     public string Id => Base64Url.EncodeToString(_hash.GetCurrentHash())[..IndexEntries.IdLength];
 
@@ -50,11 +61,17 @@ internal sealed class IndexCode(Shape shape)
         Refer(member);
         AddOpen();
         _isCreating = true;
+        for (var at = 0; at < _types.Count; AddOpen()) AddCallbacks(_types[at++]);
         foreach (var migration in migrations) Refer(migration);
         for (AddOpen(); _read.TryDequeue(out var field); AddOpen()) AddInitializers(field);
     }
 
-    private static bool IsGenerated(MemberInfo member) => member.DeclaringType!.Name.StartsWith('<');
+    /// <summary>The generator of regular expressions writes into a namespace of .NET.</summary>
+    private static bool IsOfProgram(Type type) =>
+        !type.HasElementType && !type.IsGenericParameter && type.Assembly != typeof(IndexCode).Assembly
+        && (!Fields.IsOfDotNet(type) || type.Namespace!.EndsWith(".Generated", StringComparison.Ordinal));
+
+    private static bool IsGenerated(MemberInfo member) => member.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute));
 
     private static IEnumerable<MethodInfo> OverridesOf(MethodInfo method)
     {
@@ -79,9 +96,13 @@ internal sealed class IndexCode(Shape shape)
     private void Refer(MemberInfo member)
     {
         var owner = member.DeclaringType;
-        if (owner is null || owner.IsArray || Fields.IsOfDotNet(owner) || owner.Assembly == typeof(IndexCode).Assembly)
+        foreach (var type in (member as MethodInfo)?.GetGenericArguments() ?? []) Note(type);
+        if (owner is not null) Note(owner);
+        if (owner is null || !IsOfProgram(owner))
         {
             var name = $"{owner?.Name}.{member.Name}";
+            _callsOut |= !_isCreating && member is MethodInfo;
+            MayVary |= Varying.Contains(name);
             if (!_isCreating && Varying.Contains(name)) Outside ??= name.Replace("get_", "", StringComparison.Ordinal);
             Add($"{name} {(member as MethodBase)?.GetParameters().Length}");
             return;
@@ -89,6 +110,30 @@ internal sealed class IndexCode(Shape shape)
 
         if (_seen.Count < MaxMembers && _seen.TryAdd(member, _seen.Count)) _open.Enqueue(member);
         Add($"#{_seen.GetValueOrDefault(member)}");
+    }
+
+    private void Note(Type type)
+    {
+        foreach (var inner in type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments) Note(inner);
+        if (IsOfProgram(type) && !type.IsEnum && _types.Count < MaxTypes && !_types.Contains(type)) _types.Add(type);
+    }
+
+    /// <summary>Adds the methods that only .NET calls, such as ToString, CompareTo, or a hook of JSON.</summary>
+    private void AddCallbacks(Type type)
+    {
+        if (type.IsInterface) return;
+        var overrides = type.GetMethods(Fields.Own)
+            .Where(one => _callsOut && !IsOfProgram(one.GetBaseDefinition().DeclaringType!));
+        var implementations = type.GetInterfaces()
+            .Where(one => _callsOut ? !IsOfProgram(one) : one == typeof(IJsonOnDeserialized))
+            .SelectMany(one => type.GetInterfaceMap(one).TargetMethods);
+        foreach (var method in overrides.Concat(implementations).OrderBy(one => one.Name, StringComparer.Ordinal))
+        {
+            if (IsOfProgram(method.DeclaringType!) && !method.IsDefined(typeof(CompilerGeneratedAttribute))) Refer(method);
+        }
+
+        foreach (var derived in type.GetCustomAttributes<JsonDerivedTypeAttribute>()) Note(derived.DerivedType);
+        if (type.BaseType is { } parent) Note(parent);
     }
 
     private void AddMethod(MethodBase method)
@@ -122,6 +167,7 @@ internal sealed class IndexCode(Shape shape)
         if (IsGenerated(field)) return;
         Add(Fields.NameOf(field));
         AddEnumsIn(field.FieldType);
+        Note(field.FieldType);
         _read.Enqueue(field);
         var isOfState = shape.Types?.ContainsKey(StoredName.Of(field.DeclaringType!).Local) == true;
         var canVary = field.IsStatic ? PlainTypes.IsScalar(field.FieldType) : isOfState && Fields.IsGivenUp(field);
@@ -140,6 +186,12 @@ internal sealed class IndexCode(Shape shape)
     /// <summary>A state that was stored before a member existed gets its initial value.</summary>
     private void AddInitializers(FieldInfo field)
     {
+        // Any code of its class's initializer may fill a table, and reading a state runs its setters.
+        if (field is { IsStatic: true, DeclaringType.TypeInitializer: { } initializer }) Refer(initializer);
+        var setters = field.DeclaringType!.GetProperties(Fields.Own).Select(one => one.SetMethod).OfType<MethodInfo>()
+            .Where(one => !one.IsDefined(typeof(CompilerGeneratedAttribute))).OrderBy(one => one.Name, StringComparer.Ordinal);
+        foreach (var setter in setters.Where(one => MethodCode.Of(one).Exists(step => step.Member?.Name == field.Name)))
+            Refer(setter);
         foreach (var constructor in field.DeclaringType!.GetConstructors(All).OrderBy(one => one.MetadataToken))
         {
             var code = MethodCode.Of(constructor);

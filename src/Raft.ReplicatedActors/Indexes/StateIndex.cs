@@ -38,6 +38,7 @@ internal sealed class StateIndex
         var code = new IndexCode(states.Current.Shape);
         code.Add($"{Title} {version} {states.Current.Version} {HasElements} {string.Join(' ', _parts.Select(one => one.Order))}");
         code.Add(source, states.Migrations.Select(migration => migration.Method));
+        MayVary = code.MayVary;
         Id = code.Outside is not { } outside ? code.Id : throw Unfit(
             $"it depends on {outside}, which can change while the stored state does not. Index what is stored, and compare in "
             + "the search");
@@ -58,7 +59,18 @@ internal sealed class StateIndex
     /// <summary>Whether it has each element of a collection.</summary>
     public bool HasElements { get; }
 
+    /// <inheritdoc cref="IndexCode.MayVary"/>
+    public bool MayVary { get; }
+
     public IReadOnlyList<OrderedType> Parts => _parts;
+
+    /// <inheritdoc cref="AddEntries" path="/exception"/>
+    public List<string> EntriesOf(object? state)
+    {
+        List<string> entries = [];
+        AddEntries(state, entries);
+        return entries;
+    }
 
     /// <summary>Runs the program's getter, and adds all of a state's <see cref="IndexEntries"/> or none.</summary>
     /// <exception cref="ActorDefinitionException">The getter has thrown, or its value is too large.</exception>

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Inspection;
 
@@ -10,13 +12,13 @@ namespace Raft.ReplicatedActors.Inspection;
 internal static class OrleansJson
 {
     /// <summary>Returns a state without those marks. Any other JSON stays as it is.</summary>
-    /// <exception cref="FormatException">Two places of the state share an object.</exception>
-    public static ReadOnlyMemory<byte> Plain(JsonElement state)
+    /// <exception cref="FormatException">Two places of the state share an object, or a derived class is not known.</exception>
+    public static ReadOnlyMemory<byte> Plain(JsonElement state, TypeInShape type)
     {
         if (state.ValueKind != JsonValueKind.Object || !state.EnumerateObject().Any(NamesClass))
             return JsonMarshal.GetRawUtf8Value(state).ToArray();
         var plain = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(plain)) Write(json, state);
+        using (var json = new Utf8JsonWriter(plain)) Write(json, state, type);
         return plain.WrittenMemory;
     }
 
@@ -24,30 +26,47 @@ internal static class OrleansJson
     private static bool NamesClass(JsonProperty member) =>
         member.Name == "$type" && member.Value.ToString().Contains(", ", StringComparison.Ordinal);
 
-    private static void Write(Utf8JsonWriter json, JsonElement value)
+    private static void Write(Utf8JsonWriter json, JsonElement value, TypeInShape? type)
     {
         if (value.ValueKind == JsonValueKind.Array)
         {
             json.WriteStartArray();
-            foreach (var item in value.EnumerateArray()) Write(json, item);
+            foreach (var item in value.EnumerateArray()) Write(json, item, type?.Items);
             json.WriteEndArray();
         }
         else if (value.ValueKind != JsonValueKind.Object) value.WriteTo(json);
-        else if (value.TryGetProperty("$values", out var inner) || value.TryGetProperty("$value", out inner)) Write(json, inner);
-        else WriteObject(json, value);
+        else if (value.TryGetProperty("$values", out var inner) || value.TryGetProperty("$value", out inner))
+            Write(json, inner, type);
+        else WriteObject(json, value, type);
     }
 
-    private static void WriteObject(Utf8JsonWriter json, JsonElement value)
+    private static void WriteObject(Utf8JsonWriter json, JsonElement value, TypeInShape? type)
     {
         if (value.TryGetProperty("$ref", out _))
             throw new FormatException("Its state has one object in two places ($ref): write a copy in place of the reference.");
         json.WriteStartObject();
+        if (type is { Type.Derived: not null } declared) type = WriteClass(json, value, declared);
         foreach (var member in value.EnumerateObject().Where(member => member.Name != "$id" && !NamesClass(member)))
         {
             json.WritePropertyName(member.Name);
-            Write(json, member.Value);
+            Write(json, member.Value, type?.Items ?? type?.Member(member.Name));
         }
 
         json.WriteEndObject();
+    }
+
+    /// <summary>Writes the discriminator of the derived class that has the name in the mark.</summary>
+    private static TypeInShape? WriteClass(Utf8JsonWriter json, JsonElement value, TypeInShape declared)
+    {
+        if (!value.EnumerateObject().Any(NamesClass)) return declared;
+        var name = value.GetProperty("$type").ToString().Split(',')[0].Split('.', '+')[^1];
+        if (declared.Type!.Derived!.FirstOrDefault(derived => derived.Value == name).Key is not { } id)
+            return name == declared.Name
+                ? declared
+                : throw new FormatException($"Its state has a {name}, and {declared.Name} has no such [JsonDerivedType].");
+        json.WritePropertyName(declared.Type.Discriminator!);
+        if (int.TryParse(id, CultureInfo.InvariantCulture, out var number)) json.WriteNumberValue(number);
+        else json.WriteStringValue(id);
+        return declared.Derived(id);
     }
 }

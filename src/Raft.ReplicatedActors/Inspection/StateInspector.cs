@@ -40,11 +40,12 @@ public sealed class StateInspector
         var request = Continuations.Resume(RequestOf(kind, search), after);
         (request.Limit, request.OmitsRows) = (limit + 1, true);
         var (actors, last, bytes) = (new List<MatchedActor>(), default(StateMatch), 0L);
-        await foreach (var match in StatesOf(kind).FindAsync(request, cancellationToken).ConfigureAwait(false))
+        var states = StatesOf(kind);
+        await foreach (var match in states.FindAsync(request, cancellationToken).ConfigureAwait(false))
         {
             if (actors.Count == limit || bytes >= PageBytes) return new MatchPage(actors, Continuations.After(request, last));
             if (match.Found.Problem.Length > 0) throw new ActorFailedException(ProblemOf(kind, match));
-            actors.Add(new MatchedActor(match.Found.Name, match.Found.State.Memory));
+            actors.Add(new MatchedActor(match.Found.Name, Shown(states, match)));
             (last, bytes) = (match, bytes + match.Found.State.Length);
         }
 
@@ -109,6 +110,10 @@ public sealed class StateInspector
         return new IndexCheck(actors, isComplete, problems);
     }
 
+    /// <summary>Only a node can rewrite a state that has rows, and it does so for a migration.</summary>
+    private static ReadOnlyMemory<byte> Shown(KindStates states, StateMatch match) =>
+        CollectionHandle.MayBeIn(match.Found.State.Span) ? match.Found.State.Memory : states.Rewrite(match);
+
     private static string ProblemOf(string kind, StateMatch match) =>
         $"{ActorKey.Of(kind, match.Found.Name)}: {match.Found.Problem}";
 
@@ -116,13 +121,19 @@ public sealed class StateInspector
         $"This build has no actors of the kind {name}. It has "
         + $"{string.Join(", ", _catalog.Kinds.Select(kind => kind.Name).Order(StringComparer.Ordinal))}.");
 
-    private KindStates StatesOf(string kind) => new(_router, _catalog.Shapes.StatesOf(KindOf(kind)));
+    private KindStates StatesOf(string kind) => new(_router, _catalog.Shapes.StatesOf(KindOf(kind))) { NeedsMigration = true };
 
     private SearchStates RequestOf(string kind, StateSearch search)
     {
         var request = search.ToRequest();
-        if (search.Index.Length > 0) request.Index = _catalog.Shapes.IndexesOf(KindOf(kind)).Named(search.Index).Name;
-        else if (request.Equal.Count + request.Bounds.Count > 0) throw new ArgumentException("Name the index of those values.");
+        if (search.Index.Length == 0)
+            return request is { Equal: [], Bounds: [] }
+                ? request
+                : throw new ArgumentException("Name the index of those values.");
+        var index = _catalog.Shapes.IndexesOf(KindOf(kind)).Named(search.Index);
+        request.Index = index.Name;
+        foreach (var (value, part) in request.Equal.Zip(index.Parts).Where(pair => pair.First.HasText))
+            value.Text = part.Meant(value.Text);
         return request;
     }
 }

@@ -53,11 +53,11 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         }
         catch (ActorFailedException e) when (e.InnerException is { } cause)
         {
-            throw new FormatException($"Its state does not fit {kind.Name}: {(cause.InnerException ?? cause).Message}", e);
+            throw new FormatException($"Its state does not fit {kind.Name}: {TextOf(cause.InnerException ?? cause)}", e);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {
-            throw new FormatException($"It is not one whole JSON object: {e.Message}", e);
+            throw new FormatException($"It is not one whole JSON object, as each line must be: {TextOf(e)}", e);
         }
         catch (Exception e) when (e is ActorFailedException or ActorDefinitionException or ActorRefusedException)
         {
@@ -65,13 +65,16 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         }
     }
 
+    /// <summary>JSON counts the lines within this one, which would mislead.</summary>
+    private static string TextOf(Exception failure) => $"{failure.Message.Split(" LineNumber: ")[0].TrimEnd(' ', '|', '.')}.";
+
     private Dictionary<string, JsonElement> FieldsOf(JsonElement line)
     {
         var fields = line.EnumerateObject().ToDictionary(one => one.Name, one => one.Value, StringComparer.OrdinalIgnoreCase);
         if (!fields.ContainsKey("name") || !fields.ContainsKey("state") || fields.Keys.Except(Known, fields.Comparer).Any())
             throw new FormatException("It needs the fields name and state, and may have only kind and version besides.");
         return fields.TryGetValue("kind", out var named) && named.ToString() != kind.Name
-            ? throw new FormatException($"It is an actor of the kind {named}, not of {kind.Name}.")
+            ? throw new FormatException($"It is an actor of the kind '{named}', not of {kind.Name}.")
             : fields;
     }
 
@@ -100,7 +103,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
 
     private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape)
     {
-        var given = IsJson ? OrleansJson.Plain(field) : field.GetBytesFromBase64();
+        var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
         var holder = _versions.Hold(given, shape.Id, ShapeHistory.Empty);
         if (holder.CurrentState is null && !holder.MayBeNullIn(kind.Actor)) throw new FormatException("Its state is null.");
         if ((holder.Unknown as UnknownMembers)?.Names.FirstOrDefault() is { } unknown)

@@ -42,7 +42,13 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
         [typeof(DateTimeOffset)] = Instant,
         [typeof(bool)] = Parsed<bool>("bool", "true or false", flag => SortKeys.Of(flag ? 1 : 0)),
         [typeof(Guid)] = Parsed<Guid>("guid", "a Guid", SortKeys.Of),
-        [typeof(TimeSpan)] = Parsed<TimeSpan>("duration", "a duration such as 01:30:00", time => SortKeys.Of(time.Ticks)),
+        [typeof(TimeSpan)] = new(
+            "duration",
+            "a duration such as 01:30:00, or 2.01:30:00 with days",
+            time => SortKeys.Of(((TimeSpan)time).Ticks),
+            text => text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(text, "c", Invariant, out var time)
+                ? time
+                : null),
         [typeof(TimeOnly)] = Parsed<TimeOnly>("time", "a time such as 14:05", time => SortKeys.Of(time.Ticks)),
         [typeof(DateOnly)] = new(
             "day",
@@ -63,12 +69,15 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
 
     public bool IsText => Order == Text.Order;
 
+    /// <summary>The interface of a reference to an actor, whose key is its name; null for any other type.</summary>
+    private Type? Actor { get; init; }
+
     /// <returns>Null if the type has no order.</returns>
     public static OrderedType? Of(Type type) =>
         Nullable.GetUnderlyingType(type) is { } underlying ? Of(underlying)
         : type.IsEnum ? OfEnum(type)
         : Type.GetTypeCode(type) is (>= TypeCode.SByte and <= TypeCode.UInt64) or TypeCode.Decimal ? Number
-        : type.IsInterface && type.IsAssignableTo(typeof(IActor)) ? Text
+        : type.IsInterface && type.IsAssignableTo(typeof(IActor)) ? Text with { Actor = type }
         : Others.GetValueOrDefault(type);
 
     /// <summary>Returns a value as a text that <see cref="Parse"/> reads, in any culture and time zone.</summary>
@@ -83,6 +92,12 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
 
     /// <exception cref="ArgumentException">It is a text that can't be a key.</exception>
     public string KeyOf(object? value) => value is null ? SortKeys.Null : Key(value);
+
+    /// <summary>Returns what an operator means by a text, who may have copied a reference from a state.</summary>
+    public string Meant(string text) =>
+        Actor is not null && text.Split('/', 2) is [var type, var name] && ActorInterface.Find(type, Actor) is not null
+            ? name
+            : text;
 
     /// <summary>A date without a kind counts as UTC, because the nodes may be in different time zones.</summary>
     private static DateTime InUtc(DateTime date) => date.Kind == DateTimeKind.Local ? date.ToUniversalTime() : date;

@@ -115,13 +115,12 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         AnswerAfter(kind, search, reader.Page, pending, reader.Actors, (found, actor) =>
         {
             var state = Catalog.Shapes.StatesOf(kind).Read(actor.State, actor.Shape, store.Shapes.History);
-            foreach (var index in Catalog.Shapes.IndexesOf(kind).All.Where(one => IndexEntries.Of(actor.Indexed, one.Id).Any()))
-            {
-                List<string> entries = [];
-                index.AddEntries(state, entries);
-                if (!entries.SequenceEqual(IndexEntries.Of(actor.Indexed, index.Id)))
-                    found.Problem = $"The index {index.Title} has another value than its state gives now.";
-            }
+            var wrong =
+                from index in Catalog.Shapes.IndexesOf(kind).All
+                let stored = IndexEntries.Of(actor.Indexed, index.Id)
+                where stored.Any() && !stored.SequenceEqual(index.EntriesOf(state))
+                select $"The index {index.Title} has another value than its state gives now.";
+            found.Problem = string.Join(' ', wrong.Append(found.Problem)).TrimEnd();
         });
     }
 

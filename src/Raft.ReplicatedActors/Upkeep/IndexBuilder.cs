@@ -125,14 +125,20 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
     private void AddEntries(Pass pass, IndexedActor actor, ActorRecord record)
     {
         var (indexes, states) = (IndexesOf(pass.Kind), scheduler.Catalog.Shapes.StatesOf(pass.Kind));
-        var state = new Lazy<object?>(() => states.Read(record.State, record.Shape, scheduler.Shapes.History));
+        object? Read() => states.Read(record.State, record.Shape, scheduler.Shapes.History);
+        var state = new Lazy<object?>(Read);
         List<string> entries = [.. record.Indexed ?? []];
         if (RemovesOthers) entries.RemoveAll(entry => !indexes.HasId(entry[..IndexEntries.IdLength]));
         foreach (var index in indexes.All.Where(index => !IndexEntries.Of(record.Indexed, index.Id).Any()))
         {
             try
             {
-                index.AddEntries(state.Value, entries);
+                var own = index.EntriesOf(state.Value);
+                if (index.MayVary && !own.SequenceEqual(index.EntriesOf(Read())))
+                    throw new ActorDefinitionException(
+                        "Its state has not stored the value, and gets another one from an initializer or a migration at each "
+                        + "reading. Assign the value in a handler instead, or send each such actor a command.");
+                entries.AddRange(own);
             }
             catch (Exception e) when (e is ActorFailedException or ActorDefinitionException)
             {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Raft.Actors.Clients;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Protocol;
@@ -73,6 +74,18 @@ public sealed class IndexDeployTests
     [Fact]
     public void Another_initial_value_rebuilds_the_index_of_a_member_that_was_never_stored() =>
         Assert.Equal("a b c", _first.Deploy<LowDefault>().Deploy<HighDefault>().Find(all => all.By(one => one.Level).Is(2)));
+
+    [Fact]
+    public void A_value_that_each_reading_draws_anew_is_not_indexed_until_it_is_stored()
+    {
+        var next = _first.Deploy<Drawn>();
+        Fails.With<ActorFailedException>("at each reading", () => next.Find(all => all.By(one => one.Id)));
+
+        foreach (var name in "abc") next.Change($"{name}", _ => { });
+
+        var id = JsonSerializer.Deserialize<Guid>(next.Read("b", one => one.Id));
+        Assert.Equal("b", next.Find(all => all.By(one => one.Id).Is(id)));
+    }
 
     [Fact]
     public void States_of_an_earlier_version_are_indexed_and_returned_as_their_migration_makes_them()
@@ -168,6 +181,11 @@ public sealed class IndexDeployTests
     internal sealed record Throwing : Rising
     {
         [Indexed] public int Share => 6 / (Size - 1);
+    }
+
+    internal sealed record Drawn : Plain
+    {
+        [Indexed] public Guid Id { get; set; } = Guid.NewGuid();
     }
 
     internal sealed record Ageing(DateTime Due = default)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
@@ -100,6 +101,19 @@ public sealed class SearchTests
     }
 
     [Fact]
+    public async Task An_object_from_Orleans_keeps_its_derived_class()
+    {
+        var pets = new Things<List<Animal>>();
+        Task ImportAsync(string type) => pets.Bank.Inspector.States.ImportAsync(
+            "Thing", [$$$"""{"name":"a","state":{"$type":"List, mscorlib","$values":[{"$type":"Zoo.{{{type}}}, Zoo"}]}}"""]);
+
+        await Assert.ThrowsAsync<FormatException>(() => ImportAsync("Cat"));
+        await ImportAsync("Dog");
+
+        Assert.Equal("true", pets.Read("a", all => all[0] is Dog));
+    }
+
+    [Fact]
     public void A_feed_that_nobody_reads_stays_bounded_and_says_what_it_has_forgotten()
     {
         var feeds = _things.Store.Feeds;
@@ -150,6 +164,11 @@ public sealed class SearchTests
     {
         for (var i = 0; i < count; i++) _things.Change($"n{i}", note => note.Rank = i);
     }
+
+    [JsonDerivedType(typeof(Dog), "dog")]
+    internal record Animal;
+
+    internal sealed record Dog : Animal;
 
     internal sealed class Note
     {
