@@ -41,6 +41,15 @@ internal sealed class Element<T>
         return element;
     }
 
+    /// <summary>
+    /// A whole state keeps the members that this build lacks. The results and messages of a handler don't show them.
+    /// </summary>
+    public void Write(Utf8JsonWriter json, JsonSerializerOptions options)
+    {
+        if (Unknown is not null && RowScopes.IsEntered) json.WriteRawValue(RowScopes.Current!.Encode(Value, Unknown).Value.Span);
+        else JsonSerializer.Serialize(json, Value, options);
+    }
+
     public Element<T> Load(IRowScope scope)
     {
         (Value, Unknown, IsLoaded) = (scope.Decode<T>(Row!, out var unknown), unknown, true);

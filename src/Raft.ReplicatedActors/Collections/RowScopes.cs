@@ -14,6 +14,9 @@ internal static class RowScopes
     /// <summary>Whether this thread writes a state with handles. Anywhere else, JSON has the elements of a collection.</summary>
     public static bool IsStoring => _entered.IsStoring;
 
+    /// <summary>Whether this thread reads or writes a state, instead of running a handler.</summary>
+    public static bool IsEntered => _entered.Scope is not null;
+
     public static Entered Enter(IRowScope scope, bool isStoring = false)
     {
         (var outer, _entered) = (_entered, (scope, isStoring));

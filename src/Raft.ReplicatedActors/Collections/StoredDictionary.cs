@@ -12,7 +12,7 @@ namespace Raft.ReplicatedActors.Collections;
 /// A dictionary in an actor's state whose entries are stored one by one, as the elements of a <see cref="StoredList{T}"/> are. It
 /// is ordered by its keys, and reads what a <see cref="Dictionary{TKey, TValue}"/> has stored.
 /// </summary>
-/// <typeparam name="TKey">A string of up to 1,000 characters, compared ordinally; a number, a Guid, a date or a time.</typeparam>
+/// <typeparam name="TKey">A string, compared ordinally; a number, a Guid, a date or a time.</typeparam>
 /// <typeparam name="TValue">The type of the values. A change within a value is stored too.</typeparam>
 [JsonConverter(typeof(StoredCollectionConverter))]
 public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>, IStoredCollection
@@ -128,7 +128,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         foreach (var (key, element) in Walk(""))
         {
             json.WritePropertyName(element.Name);
-            JsonSerializer.Serialize(json, _elements.Load(key, element).Value, options);
+            _elements.Load(key, element).Write(json, options);
         }
 
         json.WriteEndObject();
@@ -147,7 +147,8 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
                 + "Give the state a new [StateVersion], and a migration that gives the keys one spelling.");
     }
 
-    private static string SortKeyOf(TKey key) => KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
+    private static string SortKeyOf(TKey key) =>
+        key is string text ? SortKeys.OfAnyLength(text) : KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
 
     /// <summary>By default, a date would be read in the time zone of the node.</summary>
     private static TKey Parse(string name) => typeof(TKey) == typeof(DateTime)

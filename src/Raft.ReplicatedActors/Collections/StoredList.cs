@@ -101,7 +101,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     }
 
     /// <summary>Returns the last elements. Unlike the method of LINQ, it does not pass over the others.</summary>
-    public IEnumerable<T> TakeLast(int count) => this.Skip(Count - Math.Clamp(count, 0, Count));
+    public IEnumerable<T> TakeLast(int count) => From(() => Count - Math.Clamp(count, 0, Count));
 
     /// <inheritdoc/>
     public int IndexOf(T item) => FindIndex(other => EqualityComparer<T>.Default.Equals(other, item));
@@ -116,14 +116,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     public void CopyTo(T[] array, int arrayIndex) => GetRange(0, Count).CopyTo(array, arrayIndex);
 
     /// <inheritdoc/>
-    public IEnumerator<T> GetEnumerator()
-    {
-        for (int index = 0, version = _elements.Version; index < Count; index++)
-        {
-            yield return this[index];
-            _elements.RequireVersion(version);
-        }
-    }
+    public IEnumerator<T> GetEnumerator() => From(() => 0).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -140,7 +133,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     {
         if (_elements.TryWriteHandle(json)) return;
         json.WriteStartArray();
-        foreach (var item in this) JsonSerializer.Serialize(json, item, options);
+        for (var index = 0; index < Count; index++) Load(index).Write(json, options);
         json.WriteEndArray();
     }
 
@@ -149,6 +142,15 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     private static long PositionOf(string key) => Convert.ToInt64(key, 16) ^ long.MinValue;
 
     private string KeyAt(int index) => KeyOf(_elements.First + index);
+
+    private IEnumerable<T> From(Func<int> first)
+    {
+        for (int index = first(), version = _elements.Version; index < Count; index++)
+        {
+            yield return this[index];
+            _elements.RequireVersion(version);
+        }
+    }
 
     private void RequireRange(int index, int count)
     {

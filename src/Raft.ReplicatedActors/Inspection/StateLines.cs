@@ -14,7 +14,7 @@ namespace Raft.ReplicatedActors.Inspection;
 internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
 {
     private static readonly JsonDocumentOptions Strict = new() { MaxDepth = 1000, AllowDuplicateProperties = false };
-    private static readonly string[] Known = ["kind", "name", "version", "state"];
+    private static readonly string[] Known = ["kind", "name", "version", "unknown", "state"];
 
     private readonly StateVersions _versions = catalog.Shapes.StatesOf(kind);
 
@@ -31,6 +31,12 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
             json.WriteString("kind", kind.Name);
             json.WriteString("name", name);
             json.WriteNumber("version", _versions.Current.Version);
+            if (UnknownIn(_versions.Hold(state, _versions.Current.Id, ShapeHistory.Empty)).ToArray() is [_, ..] unknown)
+            {
+                json.WritePropertyName("unknown");
+                JsonSerializer.Serialize(json, unknown);
+            }
+
             json.WritePropertyName("state");
             if (IsJson) json.WriteRawValue(state.Span, skipInputValidation: true);
             else json.WriteBase64StringValue(state.Span);
@@ -49,7 +55,8 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         {
             using var json = JsonDocument.Parse(line.TrimStart('\uFEFF'), Strict);
             var fields = FieldsOf(json.RootElement);
-            return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields)));
+            var kept = fields.TryGetValue("unknown", out var names) ? names.EnumerateArray().Select(name => name.ToString()) : [];
+            return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields), kept));
         }
         catch (ActorFailedException e) when (e.InnerException is { } cause)
         {
@@ -64,6 +71,8 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
             throw new FormatException(e.Message, e);
         }
     }
+
+    private static IEnumerable<string> UnknownIn(ReplicatedActor holder) => (holder.Unknown as UnknownMembers)?.Names ?? [];
 
     /// <summary>JSON counts the lines within this one, which would mislead.</summary>
     private static string TextOf(Exception failure) => $"{failure.Message.Split(" LineNumber: ")[0].TrimEnd(' ', '|', '.')}.";
@@ -101,12 +110,12 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         : _versions.Shapes.FirstOrDefault(shape => $"{shape.Version}" == version.ToString())
             ?? throw new FormatException($"This build has no migration from version {version} of the state of {kind.Name}.");
 
-    private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape)
+    private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape, IEnumerable<string> kept)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
         var holder = _versions.Hold(given, shape.Id, ShapeHistory.Empty);
         if (holder.CurrentState is null && !holder.MayBeNullIn(kind.Actor)) throw new FormatException("Its state is null.");
-        if ((holder.Unknown as UnknownMembers)?.Names.FirstOrDefault() is { } unknown)
+        if (UnknownIn(holder).Except(kept).FirstOrDefault() is { } unknown)
             throw new FormatException(
                 $"The state of {kind.Name} has no member {unknown}: rename or remove it in the file. Case matters.");
         catalog.Shapes.IndexesOf(kind).AddEntries(holder.CurrentState, []);

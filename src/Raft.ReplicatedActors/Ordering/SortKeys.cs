@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Raft.Actors.Tables;
 
 namespace Raft.ReplicatedActors.Ordering;
@@ -24,6 +26,14 @@ internal static class SortKeys
 
     /// <exception cref="ArgumentException">The text is too long, or is not valid Unicode.</exception>
     public static string Of(string text) => AboveNull + RowKey.Of(Checked(text));
+
+    /// <summary>A longer text than a key may be is ordered by its start, and then by a hash.</summary>
+    public static string OfAnyLength(string text)
+    {
+        if (text.Length <= MaxTextLength || !RowKey.IsValidText(text)) return Of(text);
+        var start = text[..(MaxTextLength + (char.IsLowSurrogate(text[MaxTextLength]) ? 1 : 0))];
+        return AboveNull + RowKey.Of(start + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
+    }
 
     /// <summary>Returns what the keys of all texts with a start begin with.</summary>
     public static string OfStart(string start) => Of(start)[..^RowKey.Of("").Length];

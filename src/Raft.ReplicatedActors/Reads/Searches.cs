@@ -55,6 +55,11 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         {
             page.Unready = $"The leader of {group} runs a build without the index {kind.Name}.{search.Index}.";
         }
+        else if (NamedShape.VersionOf(search.Shape) != Catalog.Shapes.StatesOf(kind).Current.Version)
+        {
+            // A migration may change what a value means.
+            page.Unready = $"The leader of {group} runs a build with another [StateVersion] of {kind.Name} than this process.";
+        }
         else if (search.IndexId.Length > 0 && search.IndexId != index.Id)
         {
             page.Invalid = $"A deploy has changed the index {index.Title} since this search began: begin it again.";

@@ -75,6 +75,9 @@ internal sealed class Comparison
     private static bool HasDuplicates(JsonElement list) => list.ValueKind == JsonValueKind.Array
         && list.EnumerateArray().DistinctBy(item => item.GetRawText()).Count() < list.GetArrayLength();
 
+    /// <summary>Other keys can be read as these, but their rows are not found by them.</summary>
+    private static string? OrderOf(string? keys) => keys is "string" or "float" or "double" ? keys : null;
+
     private static Misreading Retyped(Place place, Func<JsonElement, bool> affects) => new(
         $"{place.Label} has changed from {place.Stored.Reference} to {place.Current.Reference}", affects);
 
@@ -130,6 +133,8 @@ internal sealed class Comparison
             case ({ Members: not null }, { Members: not null }): CompareObjects(place); break;
             case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:
                 if (now.Unique && !was.Unique) Note(place, Retyped(place, HasDuplicates));
+                if (was.Rows && now.Rows && OrderOf(was.Keys) != OrderOf(now.Keys))
+                    Note(place, Retyped(place, value => value.ValueKind == JsonValueKind.String));
                 place.Reading.Keys = Add(place, type => type.Keys, $"a key of {place.Subject}");
                 place.Reading.Items = Add(place, type => type.Items, $"an element of {place.Subject}");
                 break;

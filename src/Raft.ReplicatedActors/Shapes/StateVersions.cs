@@ -91,14 +91,12 @@ internal sealed class StateVersions
     /// <inheritdoc cref="Load" path="/exception"/>
     public object? Read(ReadOnlyMemory<byte> state, ulong id, ShapeHistory history) => Hold(state, id, history).CurrentState;
 
-    /// <summary>Returns a stored state in the current shape, without the members that this lacks.</summary>
+    /// <summary>Returns a stored state in the current shape. Members that this lacks stay.</summary>
     /// <inheritdoc cref="Load" path="/exception"/>
     public ReadOnlyMemory<byte> Rewrite(ReadOnlyMemory<byte> state, ulong id, ShapeHistory history)
     {
         var holder = Hold(state, id, history);
-        if (holder.CurrentState is not { } read) return state;
-        holder.Adopt(read);
-        return holder.Save(_codec);
+        return holder.CurrentState is null ? state : holder.Save(_codec);
     }
 
     /// <summary>Returns an object that has a stored state.</summary>
@@ -111,9 +109,12 @@ internal sealed class StateVersions
     }
 
     /// <summary>Writes an actor's state, in the oldest version that loses nothing, so that earlier builds can read it.</summary>
-    public (ReadOnlyMemory<byte> State, NamedShape Shape) Save(ReplicatedActor actor)
+    public (ReadOnlyMemory<byte> State, NamedShape Shape) Save(ReplicatedActor actor) => Earliest(actor.Save(_codec));
+
+    /// <summary>Returns a state of the current version in the oldest one that loses nothing.</summary>
+    public (ReadOnlyMemory<byte> State, NamedShape Shape) Earliest(ReadOnlyMemory<byte> state)
     {
-        var (state, index) = (actor.Save(_codec), _migrations.Count);
+        var index = _migrations.Count;
         for (; index > 0 && _migrations[index - 1].HasWayBack; index--)
         {
             if (_migrations[index - 1].Back(_codec, state) is not { } earlier) break;

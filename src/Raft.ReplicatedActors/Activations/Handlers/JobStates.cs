@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Storage;
 
@@ -9,6 +10,9 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// </summary>
 internal static class JobStates
 {
+    /// <summary>The number of elements up to which a state is stored whole for the sake of an earlier version.</summary>
+    private const int MaxElementsBack = 100_000;
+
     /// <inheritdoc cref="StateVersions.Load" path="/exception"/>
     public static void LoadState(this HandlerJob job, ReplicatedActor actor, ActorRecord stored)
     {
@@ -24,6 +28,15 @@ internal static class JobStates
         var states = job.Catalog.Shapes.StatesOf(job.Kind);
         if (!states.HasRows) return states.Save(actor);
         using var rows = RowScopes.Enter(job.Rows, isStoring: job is ActorJob { Sequencer.KeepsRows: true });
-        return states.Save(actor);
+        var state = actor.Save(job.Catalog.Codec);
+        if (states.Migrations is not [.., { HasWayBack: true }]) return (state, states.Current);
+
+        // A way back that only passes the collections on keeps their rows. Any other one needs the whole state.
+        var earliest = job.Rows.WithoutChanges(() => states.Earliest(state), out var changesRows);
+        if (!changesRows || CollectionHandle.In(state.Span, _ => true).Sum(one => (long)one.Handle.Count) > MaxElementsBack)
+            return earliest;
+        using var inline = RowScopes.Enter(job.Rows);
+        var whole = states.Earliest(actor.Save(job.Catalog.Codec));
+        return whole.Shape.Version < earliest.Shape.Version && whole.State.Length <= job.Catalog.MaxStateBytes ? whole : earliest;
     }
 }

@@ -44,6 +44,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     private Dictionary<object, object?>? _read;
     private int _created;
 
+    /// <summary>Null unless changes are refused; then, whether one was.</summary>
+    private bool? _hasRefused;
+
     public bool KeepsChanges => job is { IsQuery: false };
 
     public bool HasNewShape => actor?.Shape != scheduler.Catalog.Shapes.StatesOf(kind).Current.Id;
@@ -89,9 +92,24 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     public void Write(CollectionHandle handle, IEnumerable<ElementRow> rows)
     {
+        if (_hasRefused is not null)
+        {
+            _hasRefused = true;
+            throw new ActorDefinitionException("The rows can't change here.");
+        }
+
         var stamps = _stamps.GetValueOrDefault(handle.Id);
         _stamps[handle.Id] = stamps.Last + 1 == handle.Stamp ? (stamps.First, handle.Stamp) : throw Shared();
         foreach (var row in rows) _changes.Rows.Set(row.Key, row, out _);
+    }
+
+    /// <summary>Runs code whose attempts to change rows throw, and says whether it has made one.</summary>
+    public T WithoutChanges<T>(Func<T> run, out bool hasTried)
+    {
+        _hasRefused = false;
+        var result = run();
+        (hasTried, _hasRefused) = (_hasRefused.Value, null);
+        return result;
     }
 
     /// <summary>Returns the collections that a new state has, and their changes; null if it has none.</summary>

@@ -83,6 +83,51 @@ public sealed class CollectionDeployTests
         Assert.Equal("""{"Kept":[{"Text":"one"}],"Lengths":[3,0]}""", next.Read("a", state => state));
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 0)]
+    public void With_a_way_back_the_previous_version_still_serves_and_rows_stay_unless_it_rewrites_them(bool rewrites, int rows)
+    {
+        StoredList<Line> Convert(StoredList<Line> lines)
+        {
+            for (var i = 0; rewrites && i < lines.Count; i++) lines[i] = new(new string([.. lines[i].Text.Reverse()]));
+            return lines;
+        }
+
+        var next = WithLine().Deploy<Second>(actors => actors.Migrate(
+            (Rows<Line> old) => new Second { Kept = Convert(old.Lines) }, now => new Rows<Line> { Lines = Convert(now.Kept) }));
+
+        next.Change("a", state => state.Kept.Add(new("2")));
+
+        Assert.Equal(rows, next.Store.Rows.In(KeyRange.All).Count());
+        Assert.Equal("""[{"Text":"one"},{"Text":"2"}]""", next.Deploy<Rows<Line>>().Read("a", state => state.Lines));
+    }
+
+    [Fact]
+    public void Keys_of_any_length_outlast_the_change_to_rows()
+    {
+        var (plain, start) = (new Things<OnlyCounts>(), new string('k', 5000));
+        plain.Change("a", state => state.Counts[start + "a"] = 1);
+        var rows = plain.Deploy<Rows<Line>>();
+
+        rows.Change("a", state => state.Counts[start + "b"] = 2);
+
+        Assert.Equal("[0,1,2]", rows.Read("a", state => "_ab".Select(end => state.Counts.GetValueOrDefault(start + end))));
+    }
+
+    [Fact]
+    public async Task An_export_and_its_import_keep_the_members_that_the_build_lacks()
+    {
+        var newer = new Things<Rows<SignedLine>>();
+        newer.Change("a", state => state.Lines.Add(new("one", "ann")));
+        var exported = await newer.Deploy<Rows<Line>>().Bank.Inspector.States.ExportAsync("Thing").SingleAsync();
+        var other = new Things<Rows<Line>>();
+
+        await other.Bank.Inspector.States.ImportAsync("Thing", [exported.Line]);
+
+        Assert.Equal("\"ann\"", other.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines[0].By));
+    }
+
     [Fact]
     public void While_a_member_runs_the_previous_release_a_collection_is_stored_whole()
     {
@@ -126,7 +171,7 @@ public sealed class CollectionDeployTests
 
     internal sealed class Rows<T>
     {
-        public StoredList<T> Lines { get; } = [];
+        public StoredList<T> Lines { get; init; } = [];
         public StoredDictionary<string, int> Counts { get; } = [];
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.Clients;
 using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -93,6 +94,16 @@ public sealed class IndexDeployTests
         var next = _first.Deploy<Migrated>(actors => actors.Migrate((Plain old) => new Migrated(10 * old.Size)));
 
         Assert.Equal("c", next.Find(all => all.By(one => one.Tenths).Above(10).Where(one => one.Tenths < 30)));
+    }
+
+    [Fact]
+    public async Task A_build_with_another_version_of_the_state_gets_no_answer_from_an_index()
+    {
+        var next = _first.Deploy<Migrated>(actors => actors.Migrate((Plain old) => new Migrated(10 * old.Size)));
+        var former = _first.Bank.Catalog;
+        var states = new KindStates(Routers.Of(next.Groups), former.Shapes.StatesOf(former.Find("Thing")!));
+
+        await Assert.ThrowsAsync<RaftUnavailableException>(() => states.CountAsync(new() { Index = "Tenths" }, default));
     }
 
     [Fact]
