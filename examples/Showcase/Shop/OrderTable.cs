@@ -14,6 +14,9 @@ public sealed class OrderTable(NpgsqlDataSource database) : IProjection<OrderSta
             id uuid PRIMARY KEY, customer text NOT NULL, status text NOT NULL, placed timestamptz NOT NULL,
             pieces bigint NOT NULL, note text NOT NULL, version bigint NOT NULL);
         CREATE TABLE IF NOT EXISTS orders_version (id int PRIMARY KEY CHECK (id = 1), version bigint NOT NULL);
+        CREATE OR REPLACE FUNCTION forget_orders() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN UPDATE orders_version SET version = 0; RETURN NULL; END';
+        CREATE OR REPLACE TRIGGER emptied AFTER TRUNCATE ON orders EXECUTE FUNCTION forget_orders();
         INSERT INTO orders_version VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET version = 0
         """;
 

@@ -12,6 +12,9 @@ internal interface IRowScope
     /// <summary>Whether a build with other types has written the state.</summary>
     bool HasNewShape { get; }
 
+    /// <summary>If set, it gets the names of the stored members that the types of the elements lack, as those are read.</summary>
+    ISet<string>? UnknownNames { get; set; }
+
     /// <summary>Whether a collection in this condition belongs to the actor.</summary>
     bool Has(CollectionHandle handle);
 

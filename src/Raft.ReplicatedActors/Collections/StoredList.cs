@@ -83,8 +83,13 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     public int RemoveAll(Predicate<T> match)
     {
         int[] kept = [.. Enumerable.Range(0, Count).Where(index => !match(this[index]))];
-        var (start, removed) = (kept.FirstOrDefault(), Count - kept.Length);
-        foreach (var (to, from) in kept.Index().Where(one => one.Item != start + one.Index)) Move(from, start + to);
+        var removed = Count - kept.Length;
+
+        // The longest run of elements stays in its place, and the others close up to it from both sides.
+        var start = kept.Index().CountBy(one => one.Item - one.Index).DefaultIfEmpty().MaxBy(run => run.Value).Key;
+        var moves = kept.Select((from, index) => (From: from, To: start + index));
+        foreach (var (from, to) in moves.TakeWhile(one => one.From < one.To).Reverse()) Move(from, to);
+        foreach (var (from, to) in moves.Where(one => one.From > one.To)) Move(from, to);
         RemoveRange(start + kept.Length, removed - start);
         RemoveRange(0, start);
         return removed;

@@ -103,7 +103,8 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
             using var rows = RowScopes.Enter(RowScopes.Current!, isStoring: search.OmitsRows);
             if (!search.OmitsRows && actor.Rows?.Bytes > InlinedRows.MaxBytes)
                 throw new ActorFailedException(
-                    $"Its stored collections exceed {InlinedRows.MaxBytes >> 20} MiB, so it can only be read without its rows.");
+                    $"Its stored collections exceed {InlinedRows.MaxBytes >> 20} MiB, so only a search WithoutRows and a "
+                    + "projection that OmitsRows can have it. Read its elements through its handlers.");
             found.State = UnsafeByteOperations.UnsafeWrap(states.Rewrite(actor.State, actor.Shape, history));
             found.Shape = states.Current.Id;
         });

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
 
@@ -129,8 +130,15 @@ internal sealed class StateVersions
     private string? Migrate(ReplicatedActor actor, ReadOnlyMemory<byte> stored, int index, NamedShape? writer)
     {
         var (state, unknown) = _migrations[index].Read(_codec, stored);
-        if (unknown.FirstOrDefault(name => writer?.Shape.Computes(name) != true) is { } member) return WouldDrop(index, member);
-        for (; index < _migrations.Count; index++) state = _migrations[index].Forward(state);
+        bool HasData(string name) => writer?.Shape.Computes(name) != true;
+        if (unknown.FirstOrDefault(HasData) is { } member) return WouldDrop(index, member);
+
+        // Rows are read only as the migration needs them.
+        var (rows, inRows) = (HasRows ? RowScopes.Current : null, new SortedSet<string>(StringComparer.Ordinal));
+        rows?.UnknownNames = inRows;
+        foreach (var migration in _migrations[index..]) state = migration.Forward(state);
+        rows?.UnknownNames = null;
+        if (inRows.FirstOrDefault(HasData) is { } inRow) return WouldDrop(index, inRow);
         actor.Adopt(state);
         return null;
     }

@@ -25,7 +25,7 @@ internal static class ExportCommand
         var after = TextOption.Create("--after", "Begin after the actor of this name.");
         var command = new ClientCommand(
             "export",
-            "Write the states of a kind of replicated actors as JSON lines, for raft import or other programs. This is no "
+            "Write the states of a kind of replicated actors as JSON lines, for raft import or other programs. This is not a "
             + "backup: the states are not of one moment, and reminders, events and messages are left out.",
             "the file and its number of actors")
         {

@@ -51,6 +51,8 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     public bool HasNewShape => actor?.Shape != scheduler.Catalog.Shapes.StatesOf(kind).Current.Id;
 
+    public ISet<string>? UnknownNames { get; set; }
+
     public bool Has(CollectionHandle handle) =>
         _stamps.TryGetValue(handle.Id, out var stamps) && stamps.First <= handle.Stamp && handle.Stamp <= stamps.Last;
 
@@ -65,6 +67,7 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             throw Outcomes.Unreadable(why).ToException();
         var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
         _codec.RequireWhole(row.Value.Memory, element);
+        if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
         var isRemembered = KeepsChanges && (unknown is not null || _read is not { Count: >= MaxRemembered });
         if (isRemembered && element is not (null or string or ValueType))
             (_read ??= new(ReferenceEqualityComparer.Instance))[element] = unknown;

@@ -76,6 +76,10 @@ public sealed class OrderTableTests : IDisposable
         await using var drop = database.CreateCommand("DROP TABLE orders");
         await drop.ExecuteNonQueryAsync(_patience.Token);
         await AwaitEqualAsync(database);
+
+        await using var truncate = database.CreateCommand("TRUNCATE orders");
+        await truncate.ExecuteNonQueryAsync(_patience.Token);
+        await AwaitEqualAsync(database);
     }
 
     private static async Task<string> RowsAsync(NpgsqlDataSource database)

@@ -1,10 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
-using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Projections;
-using Raft.ReplicatedActors.Requests;
 using Raft.ReplicatedActors.Search;
-using Raft.ReplicatedActors.Typed;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Typed;

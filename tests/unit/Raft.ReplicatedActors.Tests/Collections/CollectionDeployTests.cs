@@ -104,6 +104,18 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void A_migration_whose_old_type_lacks_a_member_of_the_elements_is_refused()
+    {
+        var things = new Things<Rows<SignedLine>>();
+        things.Change("a", state => state.Lines.Add(new("one", "ann")));
+
+        var next = things.Deploy<Second>(actors => actors.Migrate((Rows<Line> old) =>
+            new Second { Lengths = [.. old.Lines.Select(line => line.Text.Length)] }));
+
+        Fails.With<ActorFailedException>("would lose By", () => next.Change("a", _ => { }));
+    }
+
+    [Fact]
     public void Keys_of_any_length_outlast_the_change_to_rows()
     {
         var (plain, start) = (new Things<OnlyCounts>(), new string('k', 5000));

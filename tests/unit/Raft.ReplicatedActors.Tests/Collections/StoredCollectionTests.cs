@@ -53,6 +53,16 @@ public sealed class StoredCollectionTests
     }
 
     [Fact]
+    public void Removing_elements_near_the_ends_leaves_those_between_in_their_rows()
+    {
+        Fill(300);
+
+        _things.Change("a", state => state.List.RemoveAll(item => item.Value is 1 or 298));
+
+        Assert.Equal(4, Entries.ParseCommand(_things.Bank.Node.Log[^1].Command)!.Decision.Changes[0].Rows.Rows.Count);
+    }
+
+    [Fact]
     public async Task A_query_sees_the_rows_of_its_state_whatever_is_committed_while_it_runs()
     {
         Fill(2);
