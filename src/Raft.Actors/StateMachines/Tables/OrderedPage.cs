@@ -17,6 +17,13 @@ internal sealed class OrderedPage<TValue>
     /// <summary>The numbers of the used slots in the order of their keys, and then those of the free ones.</summary>
     private byte[] _order = [];
 
+    /// <summary>
+    /// The start of all keys, and for each position the four characters that follow it. A search compares these first, because
+    /// each key is an object elsewhere in memory.
+    /// </summary>
+    private string _prefix = "";
+    private uint[] _heads = [];
+
     public int Count { get; private set; }
 
     /// <summary>The entry at a position in the order of the keys.</summary>
@@ -25,11 +32,12 @@ internal sealed class OrderedPage<TValue>
     /// <summary>Returns the position of a key, or the complement of the position at which it belongs.</summary>
     public int Search(string key)
     {
-        var (low, high) = (0, Count);
+        if (string.CompareOrdinal(key, 0, _prefix, 0, _prefix.Length) is not 0 and var side) return side < 0 ? ~0 : ~Count;
+        var (low, high, head) = (0, Count, HeadOf(key));
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var order = string.CompareOrdinal(this[middle].Key, key);
+            var order = _heads[middle] != head ? _heads[middle].CompareTo(head) : string.CompareOrdinal(this[middle].Key, key);
             if (order == 0) return middle;
             if (order < 0) low = middle + 1;
             else high = middle;
@@ -45,7 +53,9 @@ internal sealed class OrderedPage<TValue>
         _order.AsSpan(position..Count).CopyTo(_order.AsSpan(position + 1));
         _order[position] = free;
         _slots[free] = (key, value);
-        Count++;
+        _heads.AsSpan(position..Count).CopyTo(_heads.AsSpan(position + 1));
+        _heads[position] = HeadOf(key);
+        if (++Count == 1 || !key.StartsWith(_prefix, StringComparison.Ordinal)) FindPrefix();
     }
 
     public void RemoveAt(int position)
@@ -53,6 +63,7 @@ internal sealed class OrderedPage<TValue>
         var freed = _order[position];
         _slots[freed] = default;
         _order.AsSpan((position + 1)..Count).CopyTo(_order.AsSpan(position));
+        _heads.AsSpan((position + 1)..Count).CopyTo(_heads.AsSpan(position));
         _order[--Count] = freed;
         if (Count < _slots.Length / 4 && _slots.Length > MinSlots) Resize(_slots.Length / 2);
     }
@@ -69,7 +80,31 @@ internal sealed class OrderedPage<TValue>
         }
 
         Count = position;
+        if (next.Count == 0) return next;
+        FindPrefix();
+        next.FindPrefix();
         return next;
+    }
+
+    private void FindPrefix()
+    {
+        _prefix = this[0].Key[..this[0].Key.AsSpan().CommonPrefixLength(this[Count - 1].Key)];
+        for (var i = 0; i < Count; i++) _heads[i] = HeadOf(this[i].Key);
+    }
+
+    /// <summary>
+    /// A byte for each character. It ends at one that has no byte of its own, so a higher key never has a lower head.
+    /// </summary>
+    private uint HeadOf(string key)
+    {
+        var head = 0u;
+        for (int at = _prefix.Length, shift = 24; shift >= 0 && at < key.Length; at++, shift -= 8)
+        {
+            head |= Math.Min(key[at], (uint)byte.MaxValue) << shift;
+            if (key[at] >= byte.MaxValue) break;
+        }
+
+        return head;
     }
 
     private void Resize(int length)
@@ -78,5 +113,6 @@ internal sealed class OrderedPage<TValue>
         for (var i = 0; i < Count; i++) slots[i] = this[i];
         for (var i = 0; i < length; i++) order[i] = (byte)i;
         (_slots, _order) = (slots, order);
+        Array.Resize(ref _heads, length);
     }
 }

@@ -42,6 +42,21 @@ public sealed class OrderedMapTests
     }
 
     [Fact]
+    public void Keys_of_any_length_and_any_characters_keep_their_order()
+    {
+        var random = new Random(1);
+        for (var i = 0; i < 10 * Keys; i++)
+        {
+            var key = random.GetString("\0a\u00FE\u00FF\u0100\uFFFF", random.Next(8));
+            Assert.Equal(_model.ContainsKey(key), _map.TryGetValue(ref key, out _));
+            if (_model.Remove(key)) _map.Remove(key);
+            else _map.Set(key, _model[key] = i, out _);
+        }
+
+        Assert.Equal(_model.Select(entry => (entry.Key, entry.Value)), _map.From(""));
+    }
+
+    [Fact]
     public void A_key_that_is_found_becomes_the_one_that_the_map_holds()
     {
         var (held, equal) = (KeyOf(1), KeyOf(1));
