@@ -26,7 +26,7 @@ internal sealed class IndexFindings(Func<string, long, CancellationToken, Task<I
         select index.Problem is { } problem
             ? Indexes.Problem(
                 $"The index {kind.Name}.{index.Name} is blocked, so searches by it fail. {problem}",
-                "The states are intact. Deploy a build that reads each state and computes the member without an exception.")
+                "The states are intact. Remove that cause, usually by a deploy; the leader tries again each minute.")
             : Indexes.Note(
                 $"The index {kind.Name}.{index.Name} is being built: it has {Readable.Number(index.Actors)} of "
                 + $"{Readable.Count(kind.Actors, "actor")}.",

@@ -67,7 +67,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     public void RemoveRange(int index, int count)
     {
         RequireRange(index, count);
-        if (count == Count) Clear();
+        if (count == Count && count > 1) Clear();
         else if (count > 0) Resize(index, count, added: 0);
     }
 

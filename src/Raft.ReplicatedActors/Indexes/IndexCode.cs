@@ -27,7 +27,7 @@ internal sealed class IndexCode(Shape shape)
     [
         "DateTime.get_Now", "DateTime.get_UtcNow", "DateTime.get_Today", "DateTimeOffset.get_Now", "DateTimeOffset.get_UtcNow",
         "TimeProvider.GetUtcNow", "TimeProvider.GetLocalNow", "Guid.NewGuid", "Guid.CreateVersion7", "Random.Next",
-        "Random.NextDouble", "Random.NextInt64", "Environment.GetEnvironmentVariable",
+        "Random.NextDouble", "Random.NextInt64", "Environment.GetEnvironmentVariable", "Object.GetHashCode", "HashCode.Combine",
     ];
 
     private readonly XxHash3 _hash = new();
@@ -49,6 +49,9 @@ internal sealed class IndexCode(Shape shape)
     /// Whether an initializer or a migration uses the date or chance, so that two readings of a state may differ.
     /// </summary>
     public bool MayVary { get; private set; }
+
+    /// <summary>Where the code is.</summary>
+    public IEnumerable<Module> Modules => _types.Select(type => type.Module);
 
     public string Id => Base64Url.EncodeToString(_hash.GetCurrentHash())[..IndexEntries.IdLength];
 
@@ -96,7 +99,12 @@ internal sealed class IndexCode(Shape shape)
     private void Refer(MemberInfo member)
     {
         var owner = member.DeclaringType;
-        foreach (var type in (member as MethodInfo)?.GetGenericArguments() ?? []) Note(type);
+        foreach (var type in (member as MethodInfo)?.GetGenericArguments() ?? [])
+        {
+            Note(type);
+            if (member.Name is nameof(Enumerable.OfType)) Add(type.Name);
+        }
+
         if (owner is not null) Note(owner);
         if (owner is null || !IsOfProgram(owner))
         {

@@ -67,7 +67,7 @@ internal sealed class LeaderTerm
     {
         Gate.OnArrived();
         Moves.OnArrived();
-        Indexes.Review();
+        Indexes.OnArrived();
         _sweeper.Begin();
     }
 

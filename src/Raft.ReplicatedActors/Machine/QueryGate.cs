@@ -33,7 +33,10 @@ internal sealed class QueryGate
         {
             term()?.Indexes.Review();
             return term()?.Indexes.ProblemOf(index);
-        });
+        })
+        {
+            IsRepairing = index => term()?.Indexes.IsRepairing(index) == true,
+        };
         (store.Events.OnPublished, store.Feeds.OnNoted) = (_polls.OnPublished, _searches.Polls.Wake);
     }
 

@@ -6,6 +6,9 @@ namespace Raft.ReplicatedActors.Projections;
 /// <param name="Create">Returns the receiver.</param>
 internal sealed record NamedProjection(string Name, Type Actor, Func<IServiceProvider, IProjection<object>> Create)
 {
+    /// <summary>How long a group holds a query. A leader that is cut off without knowing it delays changes no longer.</summary>
+    public TimeSpan PollTime { get; init; } = TimeSpan.FromSeconds(10);
+
     public static NamedProjection Of<TState>(string name, Type actor, Func<IServiceProvider, IProjection<TState>> create) =>
         new(name, actor, services => new Untyped<TState>(create(services)));
 

@@ -24,6 +24,8 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
 
     public ChangePolls Polls { get; } = new(scheduler.Turns);
 
+    public required Predicate<StateIndex> IsRepairing { get; init; }
+
     private ActorCatalog Catalog => scheduler.Catalog;
 
     public void Begin(SearchStates search, IPendingQuery pending)
@@ -63,6 +65,10 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         else if (search.IndexId.Length > 0 && search.IndexId != index.Id)
         {
             page.Invalid = $"A deploy has changed the index {index.Title} since this search began: begin it again.";
+        }
+        else if (IsRepairing(index))
+        {
+            page.Unready = $"The index {index.Title} is being built again in {group}, because this build computes other values.";
         }
         else if (store.Actors.Indexes.SeenBy(kind.Name, index.Id) is var seen && seen < actors)
         {

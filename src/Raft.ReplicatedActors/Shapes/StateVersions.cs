@@ -74,7 +74,7 @@ internal sealed class StateVersions
         try
         {
             if (index == _migrations.Count) actor.Load(_codec, state);
-            else why = Migrate(actor, state, index, id == 0 ? history.AssumedFor(Current) : history.Find(id));
+            else why = Migrate(actor, state, index, id == 0 ? history.AssumedFor(Current) : history.Find(id), history);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
@@ -127,13 +127,17 @@ internal sealed class StateVersions
 
     /// <summary>A command keeps the members that its type lacks, but nothing says where they belong in another type.</summary>
     /// <returns>Why the state is not migrated; null if the actor has it.</returns>
-    private string? Migrate(ReplicatedActor actor, ReadOnlyMemory<byte> stored, int index, NamedShape? writer)
+    private string? Migrate(
+        ReplicatedActor actor, ReadOnlyMemory<byte> stored, int index, NamedShape? writer, ShapeHistory history)
     {
         var (state, unknown) = _migrations[index].Read(_codec, stored);
         bool HasData(string name) => writer?.Shape.Computes(name) != true;
         if (unknown.FirstOrDefault(HasData) is { } member) return WouldDrop(index, member);
 
-        // Rows are read only as the migration needs them.
+        // Rows are read only as the migration needs them, so the shapes say what the others have.
+        if (writer is not null && CollectionHandle.MayBeIn(stored.Span)
+            && history.Unread(writer, _shapes[index]) is [var lost, ..])
+            return WouldDrop(index, lost);
         var (rows, inRows) = (HasRows ? RowScopes.Current : null, new SortedSet<string>(StringComparer.Ordinal));
         rows?.UnknownNames = inRows;
         foreach (var migration in _migrations[index..]) state = migration.Forward(state);

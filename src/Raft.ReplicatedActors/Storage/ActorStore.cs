@@ -214,6 +214,7 @@ internal sealed class ActorStore
         Calls.WriteTo(header);
         Events.WriteTo(header);
         Rows.WriteTo(header);
+        Actors.Indexes.WriteTo(header);
         Feeds.WriteTo(header);
         header.Projections.Add(Projections.All);
         return header;
@@ -234,6 +235,7 @@ internal sealed class ActorStore
         Date = header.Date;
         Events.Restore(header);
         Rows.Restore(header);
+        Actors.Indexes.Restore(header);
         Feeds.Restore(header);
         Projections.Restore(header.Projections);
     }

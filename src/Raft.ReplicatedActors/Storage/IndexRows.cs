@@ -14,6 +14,7 @@ internal sealed class IndexRows(StateTables tables)
     /// <summary>The length of the actor's name, by the entry and that name.</summary>
     private readonly StoredMap<long> _rows = tables.Add(ActorTables.Indexes, RowFormats.Number);
     private readonly Dictionary<(string Kind, string Id), long> _seen = [];
+    private readonly SortedDictionary<string, ulong> _verified = new(StringComparer.Ordinal);
 
     public long Bytes { get; private set; }
 
@@ -48,6 +49,27 @@ internal sealed class IndexRows(StateTables tables)
         if (HaveSameIds(before ?? [], after ?? [])) return;
         Count(kind, before, -1);
         Count(kind, after, 1);
+    }
+
+    /// <inheritdoc cref="IndexedActors.VerifiedBy"/>
+    public ulong VerifierOf(string kind) => _verified.GetValueOrDefault(kind);
+
+    public void OnVerified(IndexedActors verified) => _verified[verified.Kind] = verified.VerifiedBy;
+
+    public void WriteTo(SnapshotHeader header) =>
+        header.Verified.Add(_verified.Select(one => new IndexedActors { Kind = one.Key, VerifiedBy = one.Value }));
+
+    public void Restore(SnapshotHeader header)
+    {
+        _verified.Clear();
+        foreach (var verified in header.Verified) OnVerified(verified);
+    }
+
+    /// <summary>Actors arrive, whose entries another build may have computed.</summary>
+    public void Import(SnapshotHeader shared)
+    {
+        var theirs = shared.Verified.Select(one => KeyValuePair.Create(one.Kind, one.VerifiedBy));
+        foreach (var (kind, _) in _verified.Except(theirs).ToArray()) _verified.Remove(kind);
     }
 
     public void Summarize(Totals totals)

@@ -32,6 +32,7 @@ internal sealed class MoveApplier(ActorStore store)
         if (store.Format >= Formats.Inboxes) data.Lanes.Add(LanesOf(context, keys));
         store.Events.Export(shared, slots);
         store.Feeds.WriteTo(shared);
+        store.Actors.Indexes.WriteTo(shared);
         foreach (var (key, slot) in detached.Keys.Zip(detached.Slots))
         {
             if (store.Events.Take(key, slot) is { } events) data.Actors.Add(new StoredActor { Key = key, Events = events });
@@ -106,6 +107,7 @@ internal sealed class MoveApplier(ActorStore store)
         store.Attempts.Import(shared.Attempts);
         store.Calls.Import(shared, context.Time);
         store.Events.Import(shared);
+        store.Actors.Indexes.Import(shared);
         foreach (var feed in shared.Feeds.Where(feed => feed.IsOn)) store.Feeds.Start(feed.Kind);
         foreach (var shape in shared.Shapes) store.Shapes.Record(shape);
         foreach (var actor in data.Actors)

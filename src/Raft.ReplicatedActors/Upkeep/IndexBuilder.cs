@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Handlers;
@@ -31,6 +32,7 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
     private readonly Action<string> _log =
         ActorLog.OnceEach(why => ActorLog.IndexBlocked(scheduler.Host.Log, scheduler.Host.Name, why));
 
+    private readonly IndexVerification _verification = new(store, sequencer, scheduler.Catalog);
     private bool _isOver;
 
     /// <summary>Whether it removes the entries of indexes that this build lacks.</summary>
@@ -38,13 +40,24 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
 
     public string? ProblemOf(StateIndex index) => _problems.GetValueOrDefault(index.Id);
 
+    /// <summary>Whether the running pass has found entries of an index that this build computes differently.</summary>
+    public bool IsRepairing(StateIndex index) => _passes.Count > 0 && _passes.Values.Any(one => one.Stale.ContainsKey(index.Id));
+
+    public void OnArrived()
+    {
+        _verification.OnArrived();
+        Review();
+    }
+
     /// <summary>Begins a pass over each kind that needs one.</summary>
     public void Review()
     {
         if (_isOver || !sequencer.KeepsRows) return;
+        _verification.Review();
         foreach (var kind in scheduler.Catalog.Kinds.Where(kind => !_passes.ContainsKey(kind.Name) && NeedsPass(kind)))
         {
             var pass = _passes[kind.Name] = new Pass(kind) { Rest = KeyRange.WithPrefix(ActorKey.Of(kind.Name, "")) };
+            pass.VerifiesSince = _verification.IsDue(kind) ? _verification.Arrivals : null;
             ContinueSoon(pass);
         }
     }
@@ -66,7 +79,7 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         IndexesOf(kind).All.Min(index => (long?)store.Actors.Indexes.SeenBy(kind.Name, index.Id))
         ?? store.Actors.CountOf(kind.Name);
 
-    private bool NeedsPass(ActorKind kind) => Indexed(kind) < store.Actors.CountOf(kind.Name)
+    private bool NeedsPass(ActorKind kind) => _verification.IsDue(kind) || Indexed(kind) < store.Actors.CountOf(kind.Name)
         || (RemovesOthers && store.Actors.Indexes.All.Any(one => one.Kind == kind.Name && !IndexesOf(kind).HasId(one.Id)));
 
     private bool NeedsWork(KindIndexes indexes, ActorRecord actor) =>
@@ -93,7 +106,7 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         pass.Rest = null;
         foreach (var actor in store.Actors.In(range with { LikelyRows = BatchActors }))
         {
-            if (NeedsWork(indexes, actor.Record)) batch.Add(actor);
+            if (pass.VerifiesSince is not null || NeedsWork(indexes, actor.Record)) batch.Add(actor);
             if (++read < BatchActors && (bytes += actor.Record.Bytes) < BatchBytes) continue;
             pass.Rest = range.After(actor.Key);
             break;
@@ -129,8 +142,10 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         var state = new Lazy<object?>(Read);
         List<string> entries = [.. record.Indexed ?? []];
         if (RemovesOthers) entries.RemoveAll(entry => !indexes.HasId(entry[..IndexEntries.IdLength]));
-        foreach (var index in indexes.All.Where(index => !IndexEntries.Of(record.Indexed, index.Id).Any()))
+        foreach (var index in indexes.All)
         {
+            string[] stored = [.. IndexEntries.Of(record.Indexed, index.Id)];
+            if (stored.Length > 0 && pass.VerifiesSince is null) continue;
             try
             {
                 var own = index.EntriesOf(state.Value);
@@ -138,10 +153,12 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
                     throw new ActorDefinitionException(
                         "Its state has not stored the value, and gets another one from an initializer or a migration at each "
                         + "reading. Assign the value in a handler instead, or send each such actor a command.");
-                entries.AddRange(own);
+                if (stored.Length > 0 && !own.SequenceEqual(stored)) pass.Stale[index.Id] = true;
+                entries = [.. entries.Except(stored), .. own];
             }
             catch (Exception e) when (e is ActorFailedException or ActorDefinitionException)
             {
+                entries = [.. entries.Except(stored)];
                 pass.Problems.TryAdd(index.Id, $"The index {index.Title} lacks the actor '{actor.Name}'. {e.Message}");
             }
         }
@@ -154,6 +171,8 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         foreach (var index in IndexesOf(pass.Kind).All) _problems.Remove(index.Id);
         foreach (var (id, why) in pass.Problems) _log(_problems[id] = why);
         if (pass.Batches > 0) Report(pass.Kind);
+        if (pass is { Rest: null, VerifiesSince: { } arrivals }) _verification.OnPassed(pass.Kind, arrivals);
+        if (pass.Rest is null) pass.Stale.Clear();
         if (!NeedsPass(pass.Kind)) _passes.Remove(pass.Kind.Name);
         else pass.Timer = scheduler.Turns.Schedule(pass.Problems.Count > 0 ? BlockedPause : RetryPause, Repeat);
 
@@ -167,7 +186,7 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
     private void Report(ActorKind kind)
     {
         var (indexed, actors) = (Indexed(kind), store.Actors.CountOf(kind.Name));
-        ActorLog.IndexProgress(scheduler.Host.Log, kind.Name, scheduler.Host.Name, indexed, actors);
+        if (actors > 0) ActorLog.IndexProgress(scheduler.Host.Log, kind.Name, scheduler.Host.Name, indexed, actors);
     }
 
     private sealed class Pass(ActorKind kind)
@@ -178,6 +197,12 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         public KeyRange? Rest { get; set; }
 
         public int Batches { get; set; }
+
+        /// <summary>The number of arrivals before its start; null if it computes only the entries that are missing.</summary>
+        public int? VerifiesSince { get; set; }
+
+        /// <summary>The ids of the indexes whose entries it has corrected, as a set that any thread may use.</summary>
+        public ConcurrentDictionary<string, bool> Stale { get; } = new(StringComparer.Ordinal);
 
         public Dictionary<string, string> Problems { get; } = new(StringComparer.Ordinal);
 

@@ -23,8 +23,13 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
             && position.Groups.All(one => one.Number == groups[one.Group].Store.Feeds.Find(kind)?.Last);
     });
 
-    public override NamedActors ActorsOf(HostProcess process) =>
-        base.ActorsOf(process) with { MaxActiveActors = _options.MaxActiveActors, Projections = _options.Projections };
+    public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with
+    {
+        MaxActiveActors = _options.MaxActiveActors,
+
+        // Their polls would be nearly all the work of a simulated day.
+        Projections = [.. _options.Projections.Select(projection => projection with { PollTime = TimeSpan.FromMinutes(5) })],
+    };
 
     /// <summary>The test makes the calls. The end of a run needs requests too, and this one changes nothing.</summary>
     public override Request NextRequest(int client, Random random) =>

@@ -42,6 +42,13 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     /// <summary>The unknown members of the elements that were read, which go along if the handler moves one.</summary>
     private Dictionary<object, object?>? _read;
+
+    /// <summary>The collections that have had unknown members, and those of which some were written again.</summary>
+    private Dictionary<UnknownMembers, string>? _origins;
+    private HashSet<string>? _kept;
+
+    /// <summary>The earlier shapes whose rows are known to be read in the same way each time.</summary>
+    private HashSet<ulong>? _steady;
     private int _created;
 
     /// <summary>Null unless changes are refused; then, whether one was.</summary>
@@ -65,9 +72,16 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         var shape = ShapeOf<T>();
         if (scheduler.Shapes.History.FindMisreading(shape, row.Value.Memory, row.Shape) is { } why)
             throw Outcomes.Unreadable(why).ToException();
+        if (row.Shape != shape.Id && row.Shape != 0 && (_steady ??= []).Add(row.Shape)) RequireSteady<T>(row);
         var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
         _codec.RequireWhole(row.Value.Memory, element);
-        if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
+        if (unknown is UnknownMembers members)
+        {
+            UnknownNames?.UnionWith(members.Names);
+            if (KeepsChanges && row.Key.Length > 0 && UnknownNames is null)
+                (_origins ??= [])[members] = row.Key[..CollectionHandle.IdLength];
+        }
+
         var isRemembered = KeepsChanges && (unknown is not null || _read is not { Count: >= MaxRemembered });
         if (isRemembered && element is not (null or string or ValueType))
             (_read ??= new(ReferenceEqualityComparer.Instance))[element] = unknown;
@@ -80,6 +94,7 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         using var inline = RowScopes.Enter(this);
         if (element is not null && _read is not null) unknown = _read.GetValueOrDefault(element, unknown);
         var value = _codec.WriteState(element, unknown);
+        if (unknown is UnknownMembers members && _origins?.GetValueOrDefault(members) is { } id) (_kept ??= []).Add(id);
         return new ElementRow { Value = UnsafeByteOperations.UnsafeWrap(value), Shape = ShapeOf<T>().Id };
     }
 
@@ -125,6 +140,7 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             changes.Collections.Add(ids.Add(handle.Id) && handle.Stamp == _stamps[handle.Id].Last ? handle.Id : throw Shared());
         changes.Rows.Add(
             _changes.Rows.From("").Where(row => ids.Contains(row.Key[..CollectionHandle.IdLength])).Select(row => row.Value));
+        RequireKeptMembers(ids);
         if (changes.Rows.Count > MaxRows)
             throw new ActorDefinitionException(
                 $"{kind.Name} would change {changes.Rows.Count} elements, and one command can change {MaxRows}; its state is "
@@ -142,6 +158,31 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         ? CollectionHandle.In(stored.State.Span, rows.Collections.Select(one => one.Id).ToHashSet().Contains)
             .ToDictionary(one => one.Handle.Id, one => (one.Handle.Stamp, one.Handle.Stamp))
         : [];
+
+    /// <summary>If a command makes new elements of all old ones, nothing says which of them gets an unknown member.</summary>
+    private void RequireKeptMembers(HashSet<string> remaining)
+    {
+        if (_origins is null || !remaining.Any(id => _stamps[id].First == 0)) return;
+        bool IsLost(string id) => !remaining.Contains(id) && _kept?.Contains(id) != true;
+        if (_origins.FirstOrDefault(one => IsLost(one.Value)).Key is not { } lost) return;
+        throw Outcomes.Unreadable(
+            $"{kind.Name} would replace a stored collection whose elements have the member {lost.Names.First()}, which this "
+            + "build lacks. Finish the deploy, change the elements in place, or give the member up with [FormerMember].")
+            .ToException();
+    }
+
+    /// <summary>No command stores a new member in all rows, so one that is drawn at each reading would never settle.</summary>
+    private void RequireSteady<T>(ElementRow row)
+    {
+        var (one, other) = (_codec.ReadState<T>(row.Value.Memory, out _), _codec.ReadState<T>(row.Value.Memory, out _));
+        var name = typeof(T).Name;
+        if (new Differences(keepsIdentity: false).Find(_codec.GraphOf(typeof(T))!.Root, one, other, ValuePath.Root(name)) is null)
+            return;
+        _steady!.Remove(row.Shape);
+        throw Outcomes.Unreadable(
+            $"A new member of {name} gets another value each time a stored element of {kind.Name} is read: give it a constant "
+            + "initial value, and assign it in a handler.").ToException();
+    }
 
     private bool IsOver() => scheduler.IsStopped || job is { IsEnded: true };
 

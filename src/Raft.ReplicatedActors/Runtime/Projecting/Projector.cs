@@ -17,9 +17,6 @@ internal sealed class Projector
     private const int BatchBytes = 4 << 20;
     private const int MaxProblemLength = 300;
 
-    /// <summary>How long a group holds a query. A leader that is cut off without knowing it delays changes no longer.</summary>
-    private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(10);
-
     /// <summary>Lets a batch grow, because each costs an entry.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
@@ -40,11 +37,13 @@ internal sealed class Projector
 
     public Projector(NamedProjection projection, ActorClient client, IActorEnvironment process, TimeSpan timeout)
     {
-        (_name, _client, _process) = (projection.Name, client, process);
+        (_name, _client, _process, PollTime) = (projection.Name, client, process, projection.PollTime);
         var versions = client.Catalog.Shapes.StatesOf(client.Catalog.KindOf(projection.Actor));
         _states = new KindStates(client.Router, versions) { Client = client };
         (_log, _receiver) = (new ProjectionLog(client, process, _name), new ProjectionReceiver(projection, process, timeout));
     }
+
+    private TimeSpan PollTime { get; }
 
     private StoredProjection Position => _log.Position;
 

@@ -20,6 +20,9 @@ internal static class SampleServer
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         var app = builder.Build();
         var answers = documents.SelectMany(Answers).DistinctBy(answer => (answer.Method, answer.Path)).ToList();
+
+        // An export asks for pages until one is the last.
+        answers.Find(answer => answer.Path.EndsWith("/export", StringComparison.Ordinal)).Body?["next"] = null;
         foreach (var (method, path, body) in answers) app.MapMethods(path, [method], context => WriteAsync(context, body));
         app.Map("/problem/{status}/{**path}", (int status) => Results.Problem("As requested.", statusCode: status));
         app.Map("/proxy/{**path}", () => Results.StatusCode(StatusCodes.Status502BadGateway));

@@ -31,6 +31,8 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         "messages", $"messages resend {Guid.Empty} --kind a --name b", $"messages discard {Guid.Empty} --kind a --name b --yes",
     ];
 
+    private static readonly string[] WithFile = ["export Account", "import Account"];
+
     private static readonly string[] WithoutEnd = ["lock a", "elect a b"];
 
     private static readonly string[] WithoutOutput = ["groups drop a --yes", "token revoke a", $"effects drop {Guid.Empty}"];
@@ -47,6 +49,8 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         foreach (var line in AtSamples.Concat(WithoutOutput).Where(Exists)) await RunAsync(line, "--node", samples);
         await RunAsync("backup", Path.Combine(folder, Path.GetRandomFileName()), "--node", node);
         await RunAsync("bench --count 1 --clients 1 --warmup 0", "--data", Path.Combine(folder, Path.GetRandomFileName()));
+        var states = Path.Combine(folder, Path.GetRandomFileName());
+        foreach (var line in WithFile.Where(Exists)) await RunAsync(line, states, "--node", samples);
         foreach (var line in WithoutEnd.Where(Exists))
             runs[line] = await CommandRun.InterruptedAsync([.. line.Split(' '), "--json", "--node", node]);
         runs["kv watch"] = await WatchAsync();

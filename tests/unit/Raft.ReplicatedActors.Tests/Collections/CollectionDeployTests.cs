@@ -112,8 +112,29 @@ public sealed class CollectionDeployTests
         var next = things.Deploy<Second>(actors => actors.Migrate((Rows<Line> old) =>
             new Second { Lengths = [.. old.Lines.Select(line => line.Text.Length)] }));
 
-        Fails.With<ActorFailedException>("would lose By", () => next.Change("a", _ => { }));
+        var passing = things.Deploy<Second>(actors => actors.Migrate((Rows<Line> old) => new Second { Kept = old.Lines }));
+
+        Fails.With<ActorFailedException>("would lose Line.By", () => next.Change("a", _ => { }));
+        Fails.With<ActorFailedException>("would lose Line.By", () => passing.Change("a", _ => { }));
     }
+
+    [Fact]
+    public void A_build_that_lacks_a_member_of_the_elements_may_filter_them_but_not_make_them_all_anew()
+    {
+        var things = new Things<Rows<SignedLine>>();
+        things.Change("a", state => state.Lines.AddRange([new("one", "ann"), new("two", "bob")]));
+        var older = things.Deploy<Rows<Line>>();
+
+        Fails.With<ActorFailedException>(
+            "the member By", () => older.Change("a", state => state.Lines = [.. state.Lines.Select(one => new Line(one.Text))]));
+        older.Change("a", state => state.Lines = [.. state.Lines.Where(one => one.Text == "two")]);
+
+        Assert.Equal("\"bob\"", older.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines[0].By));
+    }
+
+    [Fact]
+    public void A_new_member_of_the_elements_that_each_reading_draws_anew_is_refused() => Fails.With<ActorFailedException>(
+        "constant initial value", () => WithLine().Deploy<Rows<DrawnLine>>().Read("a", state => state.Lines[0].Id));
 
     [Fact]
     public void Keys_of_any_length_outlast_the_change_to_rows()
@@ -175,6 +196,11 @@ public sealed class CollectionDeployTests
 
     internal sealed record NumberLine(int Text);
 
+    internal sealed record DrawnLine(string Text)
+    {
+        public Guid Id { get; init; } = Guid.NewGuid();
+    }
+
     internal sealed class Plain<T>
     {
         public List<T> Lines { get; set; } = [];
@@ -183,7 +209,7 @@ public sealed class CollectionDeployTests
 
     internal sealed class Rows<T>
     {
-        public StoredList<T> Lines { get; init; } = [];
+        public StoredList<T> Lines { get; set; } = [];
         public StoredDictionary<string, int> Counts { get; } = [];
     }
 

@@ -38,7 +38,7 @@ public sealed class IndexDeployTests
         _ = next.Begin("b", thing => thing.Size = 9);
         next.Bank.Node.HoldsCommits = false;
         next.Bank.Node.Run();
-        var batch = next.Bank.Node.Log.Last(entry => Entries.ParseCommand(entry.Command)?.Decision?.Indexed is not null);
+        var batch = next.Bank.Node.Log.Last(entry => Entries.ParseCommand(entry.Command)?.Decision?.Indexed?.Actors.Count > 0);
 
         next.Bank.Node.Append(batch.Command);
         next.Bank.Node.Run();
@@ -67,6 +67,20 @@ public sealed class IndexDeployTests
         Assert.Equal("a c b", falling.Find(all => all.By(one => one.Rank)));
         await Assert.ThrowsAsync<ArgumentException>(() => falling.All.By(one => one.Rank).PageAsync(1, page.Continuation));
     }
+
+    [Fact]
+    public void A_new_build_corrects_the_entries_whose_change_no_code_shows()
+    {
+        var next = _first.Deploy<Reflecting<int>>().Deploy<Reflecting<long>>(holdsCommits: true);
+
+        Fails.With<RaftUnavailableException>("being built again", () => next.Find(all => all.By(one => one.Label)));
+        next.Bank.Node.Commit();
+        Assert.Equal("a", next.Find(all => all.By(one => one.Label).Is("Int64 3")));
+    }
+
+    [Fact]
+    public void Another_leader_of_the_same_build_verifies_nothing() =>
+        Assert.Equal(0, _first.Deploy<Rising>().Deploy<Rising>(holdsCommits: true).Bank.Node.Uncommitted);
 
     [Fact]
     public void A_deploy_that_leaves_the_code_of_an_index_alone_rebuilds_nothing() => Assert.Equal(
@@ -197,6 +211,11 @@ public sealed class IndexDeployTests
     internal sealed record Drawn : Plain
     {
         [Indexed] public Guid Id { get; set; } = Guid.NewGuid();
+    }
+
+    internal sealed record Reflecting<T> : Plain
+    {
+        [Indexed] public string Label => $"{GetType().GenericTypeArguments[0].Name} {Size}";
     }
 
     internal sealed record Ageing(DateTime Due = default)

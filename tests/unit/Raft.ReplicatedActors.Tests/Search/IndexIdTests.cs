@@ -27,7 +27,8 @@ public sealed partial class IndexIdTests
     private static string IdOf<T>(string index)
     {
         var codec = StateCodec.Of(new JsonRaftCodec(JsonSerializerOptions.Default));
-        return new KindIndexes("Thing", typeof(T), new StateVersions(codec, "Thing", typeof(T), [], null)).Named(index).Id;
+        var versions = new StateVersions(codec, "Thing", typeof(T), [], tuples: null);
+        return new KindIndexes("Thing", actor: typeof(T), typeof(T), versions).Named(index).Id;
     }
 
     private static partial class First

@@ -16,9 +16,21 @@ public sealed class RepeatedSearchTests
     public void One_that_searches_with_other_values_fails_instead_of_missing_them() =>
         Fails.With<ActorFailedException>("searched Ticket with other values", () => CloseAcrossFailover(new(Drifts: true)));
 
+    [Fact]
+    public void A_transaction_can_not_search()
+    {
+        using var bank = NewBank();
+
+        Fails.With<ActorFailedException>(
+            "a search can't be a part", () => Deployments.Now(bank.Actors.Get<Desk>("desk").AskAsync(new CountAll())));
+    }
+
+    private static Bank NewBank() => new(
+        actors => actors.Add<Ticket>().Add<Desk>().PlaceBy<Desk>(name => name), decides: true, services: new ServiceCollection());
+
     private static int CloseAcrossFailover(CloseAll command)
     {
-        using var bank = new Bank(actors => actors.Add<Ticket>().Add<Desk>(), decides: true, services: new ServiceCollection());
+        using var bank = NewBank();
         foreach (var name in "abc") Deployments.Now(bank.Actors.Get<Ticket>($"{name}").AskAsync(new SetDue(bank.Node.UtcNow)));
         bank.Node.HoldsCommits = true;
         var closed = bank.Actors.Get<Desk>("desk").AskAsync(command);
@@ -34,6 +46,8 @@ public sealed class RepeatedSearchTests
 
     private sealed record CloseAll(bool Drifts) : ICommand<int>;
 
+    private sealed record CountAll : ICommand<long>;
+
     private sealed record TicketState([Indexed] DateTimeOffset? Due = null);
 
     private sealed class Ticket : ReplicatedActor<TicketState>
@@ -47,6 +61,9 @@ public sealed class RepeatedSearchTests
 
     private sealed class Desk(IActorClient actors) : ReplicatedActor<int>
     {
+        [Transaction]
+        public Task<long> Handle(CountAll _) => actors.States<Ticket, TicketState>().CountAsync();
+
         public async Task<int> Handle(CloseAll close, ActorContext context)
         {
             var limit = context.UtcNow.AddDays(close.Drifts ? context.UtcNow.Second : 0);
