@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Benchmarks.Archives;
 using Raft.Benchmarks.Counters;
 using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
@@ -42,6 +43,9 @@ command.Add(RowsCommands.Top());
 command.Add(RowsCommands.Writes());
 command.Add(RowsCommands.List());
 command.Add(RowsNode.Create());
+command.Add(RowsCommands.ArchiveWrites());
+command.Add(ArchiveRestoreCommand.Create());
+command.Add(ArchiveNode.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {
     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),

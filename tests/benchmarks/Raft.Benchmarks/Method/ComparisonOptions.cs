@@ -25,15 +25,19 @@ internal sealed record ComparisonOptions(
     /// <param name="coldRounds">The default of <see cref="ColdRounds"/>.</param>
     /// <param name="warmupSeconds">The default of <see cref="WarmupLimit"/>.</param>
     /// <param name="parent">Where the data is by default.</param>
+    /// <param name="warmRounds">The default of <see cref="Rounds"/>.</param>
+    /// <param name="roundSeconds">The default of <see cref="RoundTime"/>.</param>
     public static Command AddTo(
         Command command,
         Func<ComparisonOptions, ParseResult, CancellationToken, Task> run,
         int coldRounds = 1,
         int warmupSeconds = 30,
-        string parent = "")
+        string parent = "",
+        int warmRounds = 5,
+        int roundSeconds = 1)
     {
-        var rounds = NumberOption.Create("--rounds", "How often each warm system runs each load, in turn.", 5, 1, 1000);
-        var seconds = NumberOption.Create("--seconds", "The length of a warm round in seconds.", 1, 1, 3600);
+        var rounds = NumberOption.Create("--rounds", "How often each warm system runs each load, in turn.", warmRounds, 1, 1000);
+        var seconds = NumberOption.Create("--seconds", "The length of a warm round in seconds.", roundSeconds, 1, 3600);
         var cold = NumberOption.Create("--cold", "How often each system is measured just after a start.", coldRounds, 0, 1000);
         var coldSeconds = NumberOption.Create("--cold-seconds", "How long it is measured then.", 10, 1, 3600);
         var warmup = NumberOption.Create(

@@ -46,6 +46,10 @@ internal sealed class RowsCluster(string name, RowsKind kind, MemoryLimit? limit
         if (leader > 0) (_nodes[0], _nodes[leader]) = (_nodes[leader], _nodes[0]);
     }
 
+    /// <summary>The last upload of a round must not slow down the system without backups.</summary>
+    public Task EndTurnAsync(CancellationToken cancellationToken) =>
+        kind == RowsKind.ArchivedCounters ? _nodes[0].AskAsync(RowsNode.Archived, [], cancellationToken) : Task.CompletedTask;
+
     public async Task<LoadResult> RunAsync(Load load, TimeSpan time, CancellationToken cancellationToken)
     {
         var order = load.Name == Load.Reads ? RowsNode.Reads : RowsNode.Writes;

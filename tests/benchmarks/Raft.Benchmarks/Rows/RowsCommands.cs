@@ -4,7 +4,7 @@ using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Rows;
 
-/// <summary>The benchmarks of indexes, projections and stored collections.</summary>
+/// <summary>The benchmarks of indexes, projections, stored collections, and writes with automatic backups.</summary>
 internal static class RowsCommands
 {
     private const int MaxSize = 10_000_000;
@@ -55,16 +55,36 @@ internal static class RowsCommands
                 size => RowsCluster.Of($"{size:#,0} elements", RowsKind.List, size, memory: parsed.GetValue(memory))));
     }
 
+    /// <summary>Creates <c>archive-writes</c>.</summary>
+    public static Command ArchiveWrites()
+    {
+        var actors = NumberOption.Create("--actors", "The number of actors.", 10_000, 1, MaxSize);
+        var nodes = NumberOption.Create("--nodes", "The number of nodes of each system.", 1, 1, 5);
+        var clients = ComparisonOptions.Clients(1, 128);
+        (string Name, RowsKind Kind)[] systems = [("no backups", RowsKind.Counters), ("backups", RowsKind.ArchivedCounters)];
+        return Compare(
+            new Command("archive-writes", "Commands without and with automatic backups to a folder.") { actors, nodes, clients },
+            warmupSeconds: 20,
+            parsed => Load.Of(Load.Writes, parsed.GetValue(clients)!),
+            parsed => systems.Select(one => RowsCluster.Of(one.Name, one.Kind, parsed.GetValue(actors), parsed.GetValue(nodes))),
+            rounds: 3,
+            roundSeconds: 6);
+    }
+
     private static Command Compare(
         Command command,
         int warmupSeconds,
         Func<ParseResult, Load[]> loads,
-        Func<ParseResult, IEnumerable<Start<RowsCluster>>> starts) => ComparisonOptions.AddTo(
+        Func<ParseResult, IEnumerable<Start<RowsCluster>>> starts,
+        int rounds = 5,
+        int roundSeconds = 1) => ComparisonOptions.AddTo(
         command,
         (options, parsed, token) => new ClusterComparison<RowsCluster>(options, loads(parsed)) { AtTheEnd = FinishAsync }
             .RunAsync([.. starts(parsed)], token),
         coldRounds: 0,
-        warmupSeconds);
+        warmupSeconds,
+        warmRounds: rounds,
+        roundSeconds: roundSeconds);
 
     private static async Task FinishAsync(IReadOnlyList<RowsCluster> clusters, Report report, CancellationToken token)
     {

@@ -25,6 +25,8 @@ internal enum RowsKind
     IndexedWrites,
     ProjectedWrites,
     List,
+    Counters,
+    ArchivedCounters,
 }
 
 /// <summary><c>rows-node</c>: a <see cref="Worker"/> with a <see cref="Workload"/>, in a service that calls UseRaft.</summary>
@@ -43,6 +45,9 @@ internal sealed class RowsNode(RowsKind kind, string data)
     /// <summary>The orders to say whether the node leads, and how many states its projection has got.</summary>
     public const string Leads = "leads", Projected = "projected";
 
+    /// <summary>The order to wait until the automatic backups have all writes.</summary>
+    public const string Archived = "archived";
+
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
 
     private readonly IdleProjection _projection = new();
@@ -52,7 +57,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
     public static Command Create()
     {
         var (kind, data) = (new Argument<RowsKind>("kind"), new Argument<string>("data"));
-        var command = new Command(Name, "A process of 'index-top', 'index-writes' or 'stored-list'.") { kind, data };
+        var command = new Command(Name, "A process of 'index-*', 'stored-list' or 'archive-writes'.") { kind, data };
         command.Hidden = true;
         command.SetAction((parsed, _) => Worker.ServeAsync(
             (_, _) => throw Worker.NoOrder(Worker.Run), new RowsNode(parsed.GetValue(kind), parsed.GetValue(data)!).ObeyAsync));
@@ -70,6 +75,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
             case Check: await _workload.CheckAsync(numbers[0]); return [];
             case Leads: return [await LeadsAsync() ? 1 : 0];
             case Projected: return [_projection.States];
+            case Archived: await BackupWait.UntilRestorableAsync(_services); return [];
             default: throw Worker.NoOrder(order);
         }
     }
@@ -82,6 +88,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
         var members = string.Join(',', Enumerable.Range(0, nodes).Select(i => $"n{i + 1}=127.0.0.1:{firstPort + i}"));
         builder.Configuration.AddInMemoryCollection(
             [new("Raft:Data", data), new("Raft:NodeId", $"n{number + 1}"), new("Raft:Members", members)]);
+        if (kind == RowsKind.ArchivedCounters) builder.Configuration["Raft:Backup:To"] = $"{data}-backups";
         builder.Logging.AddSimpleConsole().SetMinimumLevel(LogLevel.Warning);
         var host = builder.UseRaft(raft => raft.AddActors(AddActors)).Build();
         await host.StartAsync();
@@ -91,6 +98,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
         {
             RowsKind.Top => new TopOfActors(actors, size),
             RowsKind.List => new ListEnd(actors.Get<IRoom>("room"), size),
+            RowsKind.Counters or RowsKind.ArchivedCounters => new CounterWrites(actors, size),
             _ => new OrderWrites(actors, size, hasIndexes: kind == RowsKind.IndexedWrites),
         };
     }
@@ -100,6 +108,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
         RowsKind.List => actors.Add<Room>(),
         RowsKind.PlainWrites => actors.Add<PlainOrder>(),
         RowsKind.ProjectedWrites => actors.Add<PlainOrder>().Project<PlainOrder, OrderState>("idle", _ => _projection),
+        RowsKind.Counters or RowsKind.ArchivedCounters => actors.Add<TypedCounter>(),
         _ => actors.Add<IndexedOrder>(),
     };
 
