@@ -26,7 +26,7 @@ internal sealed class Element<T>
         new() { Value = value, Name = name, IsLoaded = true, Unknown = replaced?.Unknown };
 
     /// <summary>Reads an element of an ordinary collection.</summary>
-    public static Element<T> Read(ref Utf8JsonReader json, JsonSerializerOptions options, string name = "")
+    public static Element<T> Read(ref Utf8JsonReader json, JsonSerializerOptions options, string name = "", int? index = null)
     {
         var start = json;
         var element = Of(JsonSerializer.Deserialize<T>(ref json, options)!, name);
@@ -37,7 +37,8 @@ internal sealed class Element<T>
         // Once the element is a row, its state can't keep its unknown members for it.
         using var stored = JsonDocument.ParseValue(ref start);
         var row = new ElementRow { Value = ByteString.CopyFrom(JsonMarshal.GetRawUtf8Value(stored.RootElement)) };
-        element.Unknown = UserCode.OrDefault(() => new Element<T> { Row = row }.Load(scope).Unknown);
+        row.Name = name;
+        element.Unknown = UserCode.OrDefault(() => scope.Adopt(element.Value, row, index));
         return element;
     }
 

@@ -26,6 +26,12 @@ internal interface IRowScope
     /// <exception cref="ActorFailedException">The type would misread the row.</exception>
     T Decode<T>(ElementRow row, out object? unknown);
 
+    /// <summary>Takes note of an element of an ordinary collection, and returns what its text has and its type lacks.</summary>
+    /// <param name="element">The element.</param>
+    /// <param name="row">Its text, and its key in a dictionary.</param>
+    /// <param name="index">Its position in a list.</param>
+    object? Adopt<T>(T element, ElementRow row, int? index);
+
     /// <summary>Returns a row without a key.</summary>
     ElementRow Encode<T>(T element, object? unknown);
 

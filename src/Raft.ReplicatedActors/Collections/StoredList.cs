@@ -144,7 +144,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     {
         if (_elements.TryReadHandle(ref json, JsonTokenType.StartArray)) return;
         while (json.Read() && json.TokenType != JsonTokenType.EndArray)
-            _elements.Set(KeyAt(_elements.Count++), Element<T>.Read(ref json, options));
+            _elements.Set(KeyAt(Count), Element<T>.Read(ref json, options, index: _elements.Count++));
     }
 
     void IStoredCollection.Write(Utf8JsonWriter json, JsonSerializerOptions options)

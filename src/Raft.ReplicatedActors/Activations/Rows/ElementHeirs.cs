@@ -23,17 +23,21 @@ internal sealed class ElementHeirs(StateCodec codec)
 
     /// <summary>The elements with unknown members, by the keys of their rows.</summary>
     private readonly SortedDictionary<string, Legacy> _legacies = new(StringComparer.Ordinal);
+    private readonly Dictionary<ElementRow, int> _indexes = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The bytes of the elements that were written without having been read, and what the others have kept.</summary>
     private readonly HashSet<ByteString> _new = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ReadOnlyMemory<byte>> _kept = [];
 
-    public void OnRead<T>(ElementRow row, ulong shape, T element, object? unknown)
+    /// <summary>A row without a key is from an ordinary collection, and has an index if that is a list.</summary>
+    public void OnRead<T>(ElementRow row, ulong shape, T element, object? unknown, int? index = null)
     {
         if ((unknown is not null || _read.Count < MaxRemembered) && element is not (null or string or ValueType))
             _read[element] = unknown;
-        if (unknown is UnknownMembers members && row.Key.Length > 0)
-            _legacies.TryAdd(row.Key, new Legacy(row, shape, members, () => codec.KnownOf<T>(members)));
+        if (unknown is not UnknownMembers members) return;
+        var key = row.Key.Length > 0 ? row.Key : $" {_legacies.Count:d10}";
+        if (index is { } at) _indexes[row] = at;
+        _legacies.TryAdd(key, new Legacy(row, shape, members, () => codec.KnownOf<T>(members)));
     }
 
     /// <param name="element">The element.</param>
@@ -57,7 +61,8 @@ internal sealed class ElementHeirs(StateCodec codec)
         var (former, now) = (HandlesIn(before), HandlesIn(after));
         var (keys, moved) = (changes.Rows.Select(row => row.Key).ToHashSet(), changes.Rows.Select(row => row.Value).ToHashSet());
         var dropped = _legacies.Values
-            .Where(one => former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || !now.ContainsKey(IdOf(one.Row))))
+            .Where(one => one.Row.Key.Length == 0
+                || (former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || !now.ContainsKey(IdOf(one.Row)))))
             .Where(one => !_kept.Contains(one.Members.Stored) && !moved.Contains(one.Row.Value))
             .ToDictionary(one => one, one => one.Known());
 
@@ -97,13 +102,14 @@ internal sealed class ElementHeirs(StateCodec codec)
     private static long IndexOf(ElementRow row, CollectionHandle list) =>
         ListKeys.PositionOf(row.Key[CollectionHandle.IdLength..]) - list.First;
 
-    private static string IdOf(ElementRow row) => row.Key[..CollectionHandle.IdLength];
+    private static string IdOf(ElementRow row) => row.Key[..Math.Min(row.Key.Length, CollectionHandle.IdLength)];
 
     private static Dictionary<string, CollectionHandle> HandlesIn(ReadOnlySpan<byte> state) =>
         CollectionHandle.In(state, _ => true).Select(one => one.Handle).DistinctBy(one => one.Id).ToDictionary(one => one.Id);
 
     private string PlaceOf(ElementRow row, ReadOnlyMemory<byte> known, Dictionary<string, CollectionHandle> handles) =>
-        handles[IdOf(row)] is { Keys: CollectionHandle.ByPosition } list
+        _indexes.TryGetValue(row, out var index) ? $"{index} {codec.FirstValueOf(known)}"
+        : handles.GetValueOrDefault(IdOf(row)) is { Keys: CollectionHandle.ByPosition } list
             ? $"{IndexOf(row, list)} {codec.FirstValueOf(known)}"
             : $"key {row.Name}";
 

@@ -77,6 +77,14 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         return element;
     }
 
+    public object? Adopt<T>(T element, ElementRow row, int? index)
+    {
+        _codec.ReadState<T>(row.Value.Memory, out var unknown);
+        if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
+        (_heirs ??= new ElementHeirs(_codec)).OnRead(row, ShapeOf<T>().Id, element, unknown, index);
+        return unknown;
+    }
+
     /// <summary>A collection within an element is a part of its row.</summary>
     public ElementRow Encode<T>(T element, object? unknown)
     {

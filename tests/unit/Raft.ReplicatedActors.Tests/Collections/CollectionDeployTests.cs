@@ -60,6 +60,19 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void Members_that_a_build_lacks_outlast_a_rebuild_in_the_command_that_makes_rows()
+    {
+        var plain = new Things<Plain<SignedLine>>();
+        plain.Change("a", state => state.Lines = [new("one", "ann"), new("two", "bob")]);
+        var rows = plain.Deploy<Rows<Line>>();
+
+        rows.Change("a", state => state.Lines = [state.Lines[1], new("new"), state.Lines[0] with { }]);
+
+        var signers = rows.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines.Select(line => line.By));
+        Assert.Equal("""["bob",null,"ann"]""", signers);
+    }
+
+    [Fact]
     public void A_build_that_would_misread_the_elements_says_so_and_neither_reads_nor_adds_any()
     {
         var next = WithLine().Deploy<Rows<NumberLine>>();
