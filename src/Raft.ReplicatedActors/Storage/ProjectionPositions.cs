@@ -22,6 +22,14 @@ internal sealed class ProjectionPositions
     {
         if (next.Revision != Of(next.Name).Revision + 1) return Outcomes.Refused("Another process has continued the projection.");
         _byName[next.Name] = next;
+
+        // This may be one of those under a new name, and overwrite its rows. So after a rollback, they fill their copies again.
+        foreach (var other in All.Where(one => one.Shape != 0 && one.Name != next.Name).ToArray())
+        {
+            if (!next.OfBuild.Contains(other.Name))
+                _byName[other.Name] = new StoredProjection(other) { Shape = 0, Revision = other.Revision + 1 };
+        }
+
         if (_byName.Count > MaxCount) _byName.Remove(All.Where(one => one.Name != next.Name).MinBy(one => one.Version)!.Name);
         return Outcomes.Done(default);
     }

@@ -50,6 +50,9 @@ internal sealed class Projector
         (_log, _receiver) = (new ProjectionLog(client, process, _name), new ProjectionReceiver(projection, process, timeout));
     }
 
+    /// <inheritdoc cref="StoredProjection.OfBuild"/>
+    public IReadOnlyList<string> OfBuild { get; init; } = [];
+
     private StoredProjection Position => _log.Position;
 
     private CancellationToken Stopping => _process.Stopping;
@@ -81,13 +84,15 @@ internal sealed class Projector
     private async Task ResumeAsync(string? problem)
     {
         await _log.LoadAsync().ConfigureAwait(false);
+        Position.OfBuild.Clear();
+        Position.OfBuild.Add(OfBuild);
         if (problem is not null) Position.Problem = Shortened(problem);
         if (!_log.IsSaved) await _log.SaveAsync().ConfigureAwait(false);
         _omitsRows = await _receiver.CallAsync((receiver, _) => Task.FromResult(receiver.OmitsRows)).ConfigureAwait(false);
         _polls.Clear();
         foreach (var group in Position.Groups) _polls[group.Group] = PollAsync(group, TimeSpan.Zero);
         if (Position.Shape != _definition)
-            await BeginPassAsync(Position.Shape == 0 ? "it is new" : "the type or a migration of the states has changed")
+            await BeginPassAsync(Position.Shape == 0 ? "it is new or back" : "the type or a migration of the states has changed")
                 .ConfigureAwait(false);
     }
 

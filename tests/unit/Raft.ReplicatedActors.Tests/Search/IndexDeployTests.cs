@@ -2,6 +2,7 @@ using System.Text.Json;
 using Raft.Actors.Clients;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Clients.Searching;
+using Raft.ReplicatedActors.Indexes;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -119,6 +120,18 @@ public sealed class IndexDeployTests
 
         var id = JsonSerializer.Deserialize<Guid>(next.Read("b", one => one.Id));
         Assert.Equal("b", next.Find(all => all.By(one => one.Id).Is(id)));
+    }
+
+    [Fact]
+    public void Another_migration_changes_what_projections_have_delivered()
+    {
+        ulong DefinitionWith(Func<Plain, Migrated> migration)
+        {
+            var catalog = _first.Deploy<Migrated>(actors => actors.Migrate(migration)).Bank.Catalog;
+            return IndexCode.DefinitionOf(catalog.Shapes.StatesOf(catalog.Find("Thing")!));
+        }
+
+        Assert.NotEqual(DefinitionWith(old => new Migrated(10 * old.Size)), DefinitionWith(old => new Migrated(11 * old.Size)));
     }
 
     [Fact]
