@@ -104,6 +104,11 @@ internal static partial class ActorLog
     [LoggerMessage(132, LogLevel.Error, "Searches of {Group} by an index are refused. {Why}")]
     public static partial void IndexBlocked(ILogger log, string group, string why);
 
+    [LoggerMessage(136, LogLevel.Warning,
+        "The leader of {Group} has corrected the index {Index}, whose values depend on more than its code and the state. Give "
+        + "all nodes the same settings, and raise its Version when you change them.")]
+    public static partial void IndexCorrected(ILogger log, string group, string index);
+
     [LoggerMessage(133, LogLevel.Information, "The projection {Name} begins a pass over all actors, because {Why}.")]
     public static partial void ProjectionPass(ILogger log, string name, string why);
 

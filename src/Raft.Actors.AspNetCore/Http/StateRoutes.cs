@@ -149,7 +149,8 @@ internal sealed class StateRoutes(Func<ActorInspector> inspector)
         {
             throw BadOption.Of("field", e.Message);
         }
-        catch (Exception e) when (e is ActorFailedException or ActorRefusedException or RequestRefusedException)
+        catch (Exception e)
+            when (e is ActorFailedException or ActorRefusedException or RequestRefusedException or NoSpaceException)
         {
             throw new RequestProblemException(
                 StatusCodes.Status409Conflict, "Not imported", $"{PartlyImported} One was refused: {e.Message}");

@@ -183,6 +183,8 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
     {
         foreach (var index in IndexesOf(pass.Kind).All) _problems.Remove(index.Id);
         foreach (var (id, why) in pass.Problems) _log(_problems[id] = why);
+        foreach (var index in IndexesOf(pass.Kind).All.Where(one => pass.Stale.ContainsKey(one.Id)))
+            ActorLog.IndexCorrected(scheduler.Host.Log, scheduler.Host.Name, index.Title);
         if (pass.Batches > 0) Report(pass.Kind);
         if (pass is { Rest: null, VerifiesSince: { } arrivals }) OnVerified(pass.Kind, arrivals);
         else _verification.OnSampled(pass.Kind.Name);
