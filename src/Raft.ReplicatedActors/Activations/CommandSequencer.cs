@@ -43,7 +43,7 @@ internal sealed class CommandSequencer
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
         Queries = new QueryKeeper(store.Calls, leader);
-        (Commands, IsDrill) = (new CommandKeeper(store.Calls.Open, this, scheduler, leader), leader.Cluster.IsDrill());
+        (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
@@ -125,7 +125,6 @@ internal sealed class CommandSequencer
         InboxMessage? retried = null)
     {
         if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true || (IsDrill && command is null)) return null;
-        if (Commands.HoldsBack(call)) return null;
         var activation = Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var own = call.Type == OwnHandler.Importing.Name ? OwnHandler.Importing : timer?.Handler;
         var found = own is not null && _scheduler.Catalog.Find(call.Kind) is { } kind
@@ -271,7 +270,7 @@ internal sealed class CommandSequencer
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
     private void Wake(Activation activation)
     {
-        if (!_isOver && activation.Waiting.Count > 0) Pump(activation);
+        if (!_isOver && (activation.Waiting.Count > 0 || activation.Joining?.Count > 0)) Pump(activation);
     }
 
     private void Settle(Activation activation, bool isApplied)

@@ -25,7 +25,8 @@ internal sealed class JobPicker(
         if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);
-        var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
+        var isJoined = activation.Joining is { Count: > 0 } && !sequencer.Commands.IsReserved(activation.Key);
+        var queue = isJoined ? activation.Joining! : activation.Waiting;
         if (queue == activation.Waiting && !MayStart(queue)) return null;
         if (!queue.TryPeek(out var job) || !locks.MayStart(job)) return null;
         if (activation.Unsettled == 0)
@@ -58,7 +59,7 @@ internal sealed class JobPicker(
     {
         while (queue.TryPeek(out var job) && job.Transaction is null)
         {
-            var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call);
+            var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call) || sequencer.Commands.HoldsBack(job);
             var verdict = isUntimely ? Verdict.PutOff : sequencer.CrashLoopGuard.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
             GiveBack(queue.Dequeue());

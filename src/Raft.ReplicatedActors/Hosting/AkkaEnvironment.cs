@@ -32,7 +32,7 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public TimeSpan Now => system.Scheduler.HighResMonotonicClock;
 
-    public bool IsArchived => NodeArchiving.Of(system) is not null;
+    public NodeArchiving? Archiving => NodeArchiving.Of(system);
 
     public TimeSpan Uptime => system.Uptime;
 

@@ -6,6 +6,7 @@ using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
@@ -123,6 +124,14 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         ComparesAt = () => ComparesAt,
         ReadLimits = _ => ReadLimits(),
     };
+
+    /// <summary>Whether a handler may be half done without a record that a restore could finish. Thread-safe.</summary>
+    public bool AwaitsFormat => _store.Format >= Formats.Rows
+        ? _host.Hold.HasUnrecorded
+        : CallHold.CanCall(_catalog) && (Volatile.Read(ref _term) is null || HasHadSlots);
+
+    /// <summary>A move needs the newest format in its target.</summary>
+    private bool HasHadSlots => _store.Version > 0 && (_host.Group < _store.Groups || !_store.Slots.Owners.IsEmpty);
 
     private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
 

@@ -5,6 +5,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
@@ -124,14 +125,14 @@ internal sealed class ActorRuntime : ISetHost
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client),
             Hold = HoldOf(number),
-            IsArchived = _process.IsArchived,
+            IsArchived = _process.Archiving is not null,
             Resume = Resume,
             OnLeading = number == 0 ? Project : _ => { },
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = _actors.HandlerTimeout,
         };
-        return new ActorStateMachine(
+        var machine = new ActorStateMachine(
             _actors.Catalog,
             _actors.MaxActiveActors,
             new RecentCommands(_actors.RecentCommands, () => _process.Now),
@@ -140,6 +141,8 @@ internal sealed class ActorRuntime : ISetHost
         {
             OnGroups = stored => _actors.Count.OnStored(number, stored),
         };
+        _process.Archiving?.AwaitsFormat[new GroupId(name)] = () => machine.AwaitsFormat;
+        return machine;
     }
 
     public async Task<bool> HasAllGroupsAsync(CancellationToken cancellationToken)
@@ -190,7 +193,10 @@ internal sealed class ActorRuntime : ISetHost
             _process.Runner.Resume(() => _process.Run(async () =>
             {
                 await _process.WaitAsync(_checked.Task).ConfigureAwait(false);
-                var projector = new Projector(projection, Client, _process, _actors.HandlerTimeout);
+                var projector = new Projector(projection, Client, _process, _actors.HandlerTimeout)
+                {
+                    OfBuild = [.. _actors.Projections.Select(one => one.Name)],
+                };
                 await projector.RunAsync(isLeading).ConfigureAwait(false);
             }));
     }

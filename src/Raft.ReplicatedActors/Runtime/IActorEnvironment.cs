@@ -15,8 +15,8 @@ internal interface IActorEnvironment : ICallerEnvironment
 
     DateTimeOffset UtcNow { get; }
 
-    /// <inheritdoc cref="ActorHost.IsArchived"/>
-    bool IsArchived { get; }
+    /// <summary>Null if the service has no automatic backups.</summary>
+    NodeArchiving? Archiving { get; }
 
     /// <summary>Runs the handlers of all groups.</summary>
     IHandlerRunner Runner { get; }

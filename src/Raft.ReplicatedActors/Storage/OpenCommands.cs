@@ -23,7 +23,9 @@ internal sealed class OpenCommands
     /// <summary>The first run's record stays, so that the next leader of a restored cluster resumes the command too.</summary>
     public void Add(OpenCommand command)
     {
-        if (_all.TryAdd(ReceivedMessages.IdOf(command.Id), command)) _bytes += command.Command.Length;
+        var id = ReceivedMessages.IdOf(command.Id);
+        if (_all.TryAdd(id, command)) _bytes += command.Command.Length;
+        else _all[id] = new OpenCommand(_all[id]) { Revision = command.Revision };
     }
 
     public void Remove(ByteString id)

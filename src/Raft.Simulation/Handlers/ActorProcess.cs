@@ -61,7 +61,7 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     /// <summary>A simulated process is killed, and nothing in it runs again.</summary>
     public CancellationToken Stopping => CancellationToken.None;
 
-    public bool IsArchived => Process.Archiving is not null;
+    public NodeArchiving? Archiving => Process.Archiving;
 
     public IHandlerRunner Runner => _runner;
 

@@ -88,6 +88,9 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
     /// <summary>Nothing uses a group before it is formed, so one whose first members don't all start is created anew.</summary>
     public async Task GrowAsync(int count, CancellationToken cancellationToken)
     {
+        var own = Permanent.GetStatusAsync(Groups.Context.Settings.Client.RequestTimeout, node: null, cancellationToken);
+        if ((await own.ConfigureAwait(false)).ClusterId.IsDrill() && Count < count)
+            throw new GroupRefusedException("A drill can't be split, because a new group would send effects.");
         for (var number = Count; number < count; number++)
         {
             try

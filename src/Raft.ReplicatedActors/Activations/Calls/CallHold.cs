@@ -36,6 +36,15 @@ internal sealed class CallHold : IHeldCalls
 
     public bool MayHavePredecessor => _mayHavePredecessor;
 
+    /// <inheritdoc cref="HandlerCalls.IsUnrecorded"/>
+    public bool HasUnrecorded
+    {
+        get
+        {
+            lock (_lock) return _unfinished.Any(job => job.Calls is { IsUnrecorded: true });
+        }
+    }
+
     public bool NeedsEffects
     {
         get

@@ -9,62 +9,55 @@ using Raft.ReplicatedActors.Storage;
 namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>
-/// Logs a client's command before its handler sends the first command of its own, so that a restore to any moment has all of its
-/// work or none. Messages and reminders need no such record, because they stay in the state until they are handled. Used on the
-/// turn, for one term.
+/// Logs that a handler is under way before it sends its first command, so that a restore to any moment can finish it. Until then
+/// its actor is <i>reserved</i>, because the handler must see the state of its first run. Used on the turn, for one term.
 /// </summary>
 internal sealed class CommandKeeper(
-    OpenCommands open, CommandSequencer sequencer, HandlerScheduler scheduler, IDecidingLeader leader)
+    ActorStore store, CommandSequencer sequencer, HandlerScheduler scheduler, IDecidingLeader leader, Action<Activation> wake)
 {
-    /// <summary>A command that has not run in a whole interval counts as given up by its client.</summary>
+    /// <summary>A command that has not run in a whole interval counts as given up by its sender.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
+    private readonly OpenCommands _open = store.Calls.Open;
     private readonly Dictionary<long, Action<bool>> _unsettled = [];
     private readonly Dictionary<ByteString, ActorJob> _running = [];
     private readonly HashSet<ByteString> _resuming = [];
 
-    /// <summary>The commands that are being resumed and have not come yet, by their actors.</summary>
-    private readonly Dictionary<string, Call> _awaited = [];
+    /// <summary>The commands for which each actor is reserved.</summary>
+    private readonly Dictionary<string, List<ByteString>> _reserved = [];
+
     private HashSet<ByteString> _idle = [];
     private IDisposable? _timer;
     private volatile bool _isOver;
 
-    /// <summary>Thread-safe.</summary>
-    public static bool IsNeededBy(ActorJob job) => job.Host.IsArchived && job.Sequencer.KeepsRows && IsOfClient(job);
+    /// <summary>A tick never comes again. Thread-safe.</summary>
+    public static bool IsNeededBy(ActorJob job) => job.Host.IsArchived && job.Timer is null;
 
-    /// <summary>Appends a job's command, and then says whether that is committed.</summary>
+    /// <summary>Appends a job's record, and then says whether that is committed.</summary>
     public void Open(ActorJob job, Action<bool> onSettled)
     {
-        var id = IdOf(job);
-        if (_isOver || job.IsAbandoned || job.Activation.Running != job || (open.IsFull && !open.Contains(id)))
+        var (id, isOfClient) = (IdOf(job), job is { Command: not null, IsDurable: false, Call.Chain.Count: 0 });
+        if (_isOver || job.IsAbandoned || job.Activation.Running != job || (isOfClient && _open.IsFull && !_open.Contains(id)))
         {
             onSettled(false);
             return;
         }
 
-        // The calls of a second run get their ids from the key and the bytes of the command, or else from its identity.
-        var (client, command) = (job.Command!, Entries.ParseCommand(job.Command!.Command)!);
-        (command.Call.ShapeId, command.Call.Shape, command.Call.Request) = (job.Call.ShapeId, job.Call.Shape, job.Call.Request);
-        if (!client.HasKey) command.Call.Identity = job.Identity;
-        var opened = new OpenCommand
-        {
-            Id = id,
-            Slot = job.Slot,
-            Command = command.ToByteString(),
-            Key = client.HasKey ? client.Identity!.Split('/', 3)[2] : "",
-            Group = scheduler.Host.Group ?? 0,
-            Cluster = leader.Cluster.Value,
-        };
+        var opened = new OpenCommand { Id = id, Slot = job.Slot, Actor = job.Key, Revision = job.Before?.Revision ?? 0 };
+        (opened.Group, opened.Cluster) = (scheduler.Host.Group ?? 0, leader.Cluster.Value);
+        if (isOfClient) AddCommand(opened, job);
         _idle.Remove(id);
         (_running[id], _unsettled[sequencer.Append(new Decision { Opened = opened })]) = (job, onSettled);
         _timer ??= scheduler.Turns.Schedule(Interval, DropIdle);
     }
 
     /// <summary>Returns the id that a job's decision closes; empty for none. An earlier run may have opened it.</summary>
-    public ByteString ClosedBy(ActorJob job) =>
-        open.Count + _running.Count > 0 && IsOfClient(job) && IdOf(job) is var id && (_running.Remove(id) || open.Contains(id))
-            ? id
-            : ByteString.Empty;
+    public ByteString ClosedBy(ActorJob job)
+    {
+        var mayBeOpen = _open.Count + _running.Count > 0 && !job.IsIgnored
+            && (_reserved.Remove(job.Key) || (job.HasHandler && CallHold.CanCall(job.Handler)));
+        return mayBeOpen && IdOf(job) is var id && (_running.Remove(id) || _open.Contains(id)) ? id : ByteString.Empty;
+    }
 
     public void OnSettled(long number, bool isApplied)
     {
@@ -74,34 +67,23 @@ internal sealed class CommandKeeper(
     /// <summary>The term has begun, or actors have arrived: some commands may be from before a restore.</summary>
     public void Resume()
     {
-        if (sequencer.IsDrill || open.Count == 0) return;
-        foreach (var command in open.All.Where(one => IsForeign(one) && _resuming.Add(one.Id)).ToArray())
+        if (sequencer.IsDrill || _open.Count == 0) return;
+        foreach (var command in _open.All.Where(one => IsForeign(one) && _resuming.Add(one.Id)).ToArray())
         {
-            var call = Entries.ParseCommand(command.Command.Memory)!.Call;
-            _awaited[ActorKey.Of(call.Kind, call.Name)] = call;
-            scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(() =>
-            {
-                _resuming.Remove(command.Id);
-                _awaited.Remove(ActorKey.Of(call.Kind, call.Name));
-            }));
+            if (command.Revision == (store.Actors.Find(command.Actor)?.Revision ?? 0))
+                _reserved[command.Actor] = [.. _reserved.GetValueOrDefault(command.Actor) ?? [], command.Id];
+            if (command.Command.IsEmpty) _resuming.Remove(command.Id);
+            else scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(() => Release(command)));
         }
 
         _timer ??= scheduler.Turns.Schedule(Interval, DropIdle);
     }
 
-    /// <summary>
-    /// Whether a command must come again later. A resumed handler must see the state of its first run, so nothing overtakes it at
-    /// its actor. Reminders are all overdue after a restore, and wait for the handlers that it calls too.
-    /// </summary>
-    public bool HoldsBack(Call call)
-    {
-        if (_resuming.Count == 0) return false;
-        if (call.Reminder.Length > 0) return true;
-        var key = ActorKey.Of(call.Kind, call.Name);
-        if (_awaited.TryGetValue(key, out var first) && (first.Type, first.Message) != (call.Type, call.Message)) return true;
-        _awaited.Remove(key);
-        return false;
-    }
+    public bool IsReserved(string actor) => _reserved.Count > 0 && _reserved.ContainsKey(actor);
+
+    /// <summary>Whether a job must come again later. A repetition passes, because the awaited command may be behind it.</summary>
+    public bool HoldsBack(ActorJob job) => IsReserved(job.Key) && !_reserved[job.Key].Contains(IdOf(job))
+        && (store.AnswerToRepetition(job.Call) ?? store.Calls.FindByContent(job.Call)) is null;
 
     public void End()
     {
@@ -110,19 +92,43 @@ internal sealed class CommandKeeper(
         foreach (var number in _unsettled.Keys.ToArray()) OnSettled(number, isApplied: false);
     }
 
-    private static bool IsOfClient(ActorJob job) => job is { Command: not null, IsDurable: false, Call.Chain.Count: 0 };
-
     private static ByteString IdOf(ActorJob job) =>
         UnsafeByteOperations.UnsafeWrap(XxHash128.Hash(Encoding.UTF8.GetBytes($"{job.Identity ?? job.NewIdentity()} {job.Key}")));
 
-    private bool IsForeign(OpenCommand command) =>
-        !_running.ContainsKey(command.Id) && (command.Group, command.Cluster) != (scheduler.Host.Group, leader.Cluster.Value);
+    /// <summary>
+    /// The calls of a second run get their ids from the key and the bytes of the command, or else from its identity.
+    /// </summary>
+    private static void AddCommand(OpenCommand opened, ActorJob job)
+    {
+        var (client, command) = (job.Command!, Entries.ParseCommand(job.Command!.Command)!);
+        (command.Call.ShapeId, command.Call.Shape, command.Call.Request) = (job.Call.ShapeId, job.Call.Shape, job.Call.Request);
+        if (client.HasKey) opened.Key = client.Identity!.Split('/', 3)[2];
+        else command.Call.Identity = job.Identity;
+        opened.Command = command.ToByteString();
+    }
+
+    private bool IsForeign(OpenCommand command) => !_running.ContainsKey(command.Id)
+        && (command.Group, command.Cluster) != (scheduler.Host.Group ?? 0, leader.Cluster.Value);
+
+    private void Release(OpenCommand command)
+    {
+        _resuming.Remove(command.Id);
+        if (!_reserved.TryGetValue(command.Actor, out var ids) || ids.RemoveAll(command.Id.Equals) == 0 || ids.Count > 0) return;
+        _reserved.Remove(command.Actor);
+        if (sequencer.Activations.Find(command.Actor) is { } activation) wake(activation);
+    }
 
     private void DropIdle()
     {
         foreach (var (id, _) in _running.Where(one => one.Value.IsEnded).ToArray()) _running.Remove(id);
-        ByteString[] idle = [.. open.All.Select(one => one.Id).Except(_running.Keys).Except(_resuming)];
-        foreach (var id in idle.Where(_idle.Contains)) sequencer.Append(new Decision { Closed = id });
-        (_idle, _timer) = ([.. idle], open.Count + _running.Count > 0 ? scheduler.Turns.Schedule(Interval, DropIdle) : null);
+        OpenCommand[] idle = [.. _open.All.Where(one => !_running.ContainsKey(one.Id) && !_resuming.Contains(one.Id))];
+        foreach (var command in idle.Where(one => _idle.Contains(one.Id)))
+        {
+            sequencer.Append(new Decision { Closed = command.Id });
+            Release(command);
+        }
+
+        _idle = [.. idle.Select(one => one.Id)];
+        _timer = _open.Count + _running.Count > 0 ? scheduler.Turns.Schedule(Interval, DropIdle) : null;
     }
 }

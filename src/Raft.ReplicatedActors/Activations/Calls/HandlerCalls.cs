@@ -37,9 +37,14 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
     public string? Obstacle => _obstacle;
 
+    /// <summary>
+    /// Whether it has sent commands before its group's format allowed a record of the <see cref="CommandKeeper"/>.
+    /// </summary>
+    public bool IsUnrecorded { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Only for the handler of a command.</summary>
-    private RepeatableCalls Repeatable => _repeatable
-        ?? LazyInitializer.EnsureInitialized(ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, PauseAsync));
+    private RepeatableCalls Repeatable => _repeatable ?? LazyInitializer.EnsureInitialized(
+        ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, job.PauseAsync));
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => job.Host.Calls() as IActorClient
@@ -182,7 +187,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         async time =>
         {
             _obstacle = "Its call waited for earlier messages to the same actor.";
-            await PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
+            await job.PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
             RequireOpen();
         }));
 
@@ -207,7 +212,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var hold = job.Host.Hold;
 
         // The filters of a repeated command may send commands too, but they commit nothing that a backup must wait for.
-        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened) await PauseUntilAsync(opened).ConfigureAwait(true);
+        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened)
+            await job.PauseUntilAsync(opened).ConfigureAwait(true);
         RequireOpen();
         try
         {
@@ -220,7 +226,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         finally
         {
             if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
-                await PauseUntilAsync(frozen).ConfigureAwait(true);
+                await job.PauseUntilAsync(frozen).ConfigureAwait(true);
         }
     }
 
@@ -349,7 +355,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
                 _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
             }
 
-            await PauseAsync(pause, stop).ConfigureAwait(true);
+            await job.PauseAsync(pause, stop).ConfigureAwait(true);
             RequireOpen();
         }
     }
@@ -361,7 +367,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             .ConfigureAwait(true);
     }
 
-    private Task OpenAsync() => CommitAsync("its command", static (caller, then) => caller.Sequencer.Commands.Open(caller, then));
+    private Task OpenAsync()
+    {
+        IsUnrecorded = !((ActorJob)job).Sequencer.KeepsRows;
+        return IsUnrecorded
+            ? Task.CompletedTask
+            : CommitAsync("its command", static (caller, then) => caller.Sequencer.Commands.Open(caller, then));
+    }
 
     private async Task CommitAsync(string what, Action<ActorJob, Action<bool>> append)
     {
@@ -370,33 +382,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             var (caller, settled) = ((ActorJob)job, new TaskCompletionSource<bool>());
             void OnSettled(bool isSaved) => job.Host.Runner.Resume(() => settled.SetResult(isSaved));
             job.Scheduler.Turns.Post(() => append(caller, OnSettled));
-            await PauseUntilAsync(settled.Task).ConfigureAwait(true);
+            await job.PauseUntilAsync(settled.Task).ConfigureAwait(true);
             if (await settled.Task.ConfigureAwait(true)) return;
             RequireOpen();
             _obstacle = $"Its group had no room for {what}.";
-            await PauseAsync(FirstPause, job.CancellationToken).ConfigureAwait(true);
-        }
-    }
-
-    private async Task PauseUntilAsync(Task over)
-    {
-        var endPause = job.Host.Runner.BeginPause();
-        await over.ConfigureAwait(true);
-        endPause();
-    }
-
-    private async Task PauseAsync(TimeSpan time, CancellationToken stop)
-    {
-        var (over, turns, runner) = (new TaskCompletionSource(), job.Scheduler.Turns, job.Host.Runner);
-        var endPause = runner.BeginPause();
-        turns.Post(() => turns.Schedule(time, () => runner.Resume(() => over.TrySetResult())));
-        try
-        {
-            using (stop.Register(() => over.TrySetCanceled(stop))) await over.Task.ConfigureAwait(true);
-        }
-        finally
-        {
-            endPause();
+            await job.PauseAsync(FirstPause, job.CancellationToken).ConfigureAwait(true);
         }
     }
 }

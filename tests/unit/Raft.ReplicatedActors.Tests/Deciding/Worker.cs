@@ -39,7 +39,7 @@ public sealed class Scripts
     public List<string> Seen { get; } = [];
 
     /// <summary>Returns a group that decides, with accounts and workers. Workers are placed by what precedes a slash.</summary>
-    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10) => new(
+    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10, bool isArchived = false) => new(
         options =>
         {
             options.Add<Worker>().PlaceBy<Worker>(name => name.Split('/')[0]);
@@ -47,6 +47,7 @@ public sealed class Scripts
         },
         maxActive,
         decides: true,
+        isArchived: isArchived,
         services: new ServiceCollection().AddSingleton(this).AddScoped<Tool>());
 }
 
@@ -100,7 +101,7 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
 /// <summary>Tests of a group with workers. Nothing runs beside the test, so an incomplete task waits for the test.</summary>
 public abstract class WorkerTests : IDisposable
 {
-    private protected WorkerTests() => Bank = Scripts.NewBank();
+    private protected WorkerTests(bool isArchived = false) => Bank = Scripts.NewBank(isArchived: isArchived);
 
     protected Scripts Scripts { get; } = new();
 

@@ -42,7 +42,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         bool decides = false,
         IServiceCollection? services = null,
         bool notesAttempts = false,
-        Bank[]? groups = null)
+        Bank[]? groups = null,
+        bool isArchived = false)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -54,6 +55,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         (_catalog, _maxActive) = (options.ToCatalog(), maxActive);
         _count = new GroupCount(_catalog.Groups);
         _node = decides ? new FakeNode(() => Now, Keep) : null;
+        if (isArchived) Node.Cluster = new ClusterId("original");
         _outbox = _node?.Outbox ?? new Outbox();
         _host = new ActorHost
         {
@@ -63,6 +65,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
+            IsArchived = isArchived,
             Report = Reports.Add,
             Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
