@@ -46,9 +46,12 @@ internal sealed class ArchiveRequests(
         var position = new CommitPosition(node.Id, state.Cluster, state.Term, Last: null)
         {
             IsArchived = _entries is not null,
+            AwaitsFormat =
+                node.Settings.Attached.Archiving?.AwaitsFormat.GetValueOrDefault(node.Settings.Group)?.Invoke() == true,
             HasEntries = state.Log.LastIndex > LogIndex.Zero,
             AwaitsReadmission = state.Members.AwaitsReadmission,
             HasDiverged = machine.HasDiverged,
+            Tags = node.Settings.Attached.Archiving?.Tags.Add(get.Tags) ?? [],
         };
 
         // A new leader knows the commit index only when it has committed an entry of its term (Raft §8).

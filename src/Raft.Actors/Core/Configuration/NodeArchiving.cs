@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Raft.Actors.Protocol;
@@ -16,6 +17,11 @@ internal sealed class NodeArchiving(string address, long maxBytes = 64 << 20) : 
 
     /// <summary>The group whose leader archives, and whose nodes report on it.</summary>
     public GroupId FirstGroup { get; set; }
+
+    /// <summary>Tells <see cref="CommitPosition.AwaitsFormat"/> for each group of actors, on any thread.</summary>
+    public ConcurrentDictionary<GroupId, Func<bool>> AwaitsFormat { get; } = new();
+
+    public ArchiveTags Tags { get; } = new();
 
     public bool IsFull => Volatile.Read(ref _bytes) > maxBytes;
 

@@ -15,6 +15,9 @@ internal sealed record GetCommitPosition(int HoldMilliseconds = 0)
 
     /// <summary>What the node says of the backups from now on; null if there is no news.</summary>
     public BackupStatus? Status { get; init; }
+
+    /// <inheritdoc cref="ArchiveTags"/>
+    public IReadOnlyList<long> Tags { get; init; } = [];
 }
 
 /// <summary>How far a node's log is committed.</summary>
@@ -27,12 +30,20 @@ internal sealed record CommitPosition(NodeId NodeId, ClusterId Cluster, Term Ter
     /// <summary>Whether its process is set up for backups.</summary>
     public bool IsArchived { get; init; }
 
+    /// <summary>
+    /// Whether the group may have half-done work that its format can't record, so that no restore could finish it.
+    /// </summary>
+    public bool AwaitsFormat { get; init; }
+
     public bool HasEntries { get; init; }
 
     /// <summary>Whether it may have forgotten a term.</summary>
     public bool AwaitsReadmission { get; init; }
 
     public bool HasDiverged { get; init; }
+
+    /// <inheritdoc cref="ArchiveTags"/>
+    public IReadOnlyList<long> Tags { get; init; } = [];
 
     /// <summary>Only from a leader, as are the properties below.</summary>
     public IReadOnlyList<Incarnation> Voters { get; init; } = [];

@@ -22,10 +22,10 @@ internal static partial class RaftCodec
         p.Problem.Length > 0 ? p.Problem : null);
 
     private static GetCommitPositionMessage ToProto(GetCommitPosition m) =>
-        new() { Hold = m.HoldMilliseconds, Archived = m.Archived.Value, Status = ToProto(m.Status) };
+        new() { Hold = m.HoldMilliseconds, Archived = m.Archived.Value, Status = ToProto(m.Status), Tags = { m.Tags } };
 
     private static GetCommitPosition FromProto(GetCommitPositionMessage p) =>
-        new(p.Hold) { Archived = new LogIndex(p.Archived), Status = FromProto(p.Status) };
+        new(p.Hold) { Archived = new LogIndex(p.Archived), Status = FromProto(p.Status), Tags = p.Tags.ToArray() };
 
     private static CommitPositionMessage ToProto(CommitPosition m) => new()
     {
@@ -34,9 +34,11 @@ internal static partial class RaftCodec
         Term = m.Term.Value,
         Last = m.Last is { } last ? ToProto(last) : null,
         IsArchived = m.IsArchived,
+        AwaitsFormat = m.AwaitsFormat,
         HasEntries = m.HasEntries,
         AwaitsReadmission = m.AwaitsReadmission,
         HasDiverged = m.HasDiverged,
+        Tags = { m.Tags },
         Voters = { m.Voters.Select(ToProto) },
         Outgoing = { m.Outgoing.Select(ToProto) },
         Receipt = ToProto(m.Receipt),
@@ -46,9 +48,11 @@ internal static partial class RaftCodec
         new(new NodeId(p.NodeId), new ClusterId(p.Cluster), new Term(p.Term), p.Last is null ? null : FromProto(p.Last))
         {
             IsArchived = p.IsArchived,
+            AwaitsFormat = p.AwaitsFormat,
             HasEntries = p.HasEntries,
             AwaitsReadmission = p.AwaitsReadmission,
             HasDiverged = p.HasDiverged,
+            Tags = p.Tags.ToArray(),
             Voters = Map(p.Voters, Incarnation),
             Outgoing = Map(p.Outgoing, Incarnation),
             Receipt = FromProto(p.Receipt),

@@ -16,13 +16,15 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
 {
     public NodeId Self => first.NodeId;
 
-    public IArchivedGroup First => field ??= Of(Groups.Serve(first.Group.Value));
+    public IArchivedGroup First => field ??= Ready.First;
 
     public TimeSpan Now => system.Scheduler.HighResMonotonicClock;
 
     public DateTimeOffset UtcNow => system.Scheduler.Now;
 
     public ILoggingAdapter Log { get; } = Logging.GetLogger(system, typeof(Archiver));
+
+    private ArchivingNodes Ready => field ??= new ArchivingNodes(Self, Of(Groups.Serve(first.Group.Value)));
 
     private RaftGroups Groups => RaftGroups.Get(system);
 
@@ -35,7 +37,7 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
     public async Task<IReadOnlyList<IArchivedGroup>> ListAsync(CancellationToken stop)
     {
         await Groups.Runtime.CompleteAsync(stop).ConfigureAwait(false);
-        List<IArchivedGroup> all = [First];
+        List<IArchivedGroup> all = [];
         for (var after = 0L; Groups.Cataloged is { } placed;)
         {
             var page = await placed.Context.Follower.Catalog
@@ -47,7 +49,8 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
             after = last.Created;
         }
 
-        return [.. all.Concat(Groups.Names.Select(Groups.Serve).Select(Of)).DistinctBy(group => group.Id)];
+        return [.. all.Concat(Groups.Names.Select(Groups.Serve).Select(Of)).Select(Ready.Guard).Prepend(First)
+            .DistinctBy(group => group.Id)];
     }
 
     private static Reached Of(ServedGroup group) =>

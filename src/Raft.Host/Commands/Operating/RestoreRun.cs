@@ -88,6 +88,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
         }
 
         target.Finish();
+        point.Warnings.ForEach(Warn);
         await console.Output.WriteLineAsync(
             $"Restored the state of {BackupsText.Time(point.Date)} (UTC) from history {point.History.Number}.");
         _cluster!.WriteDone(leader: null, former: []);

@@ -20,11 +20,8 @@ internal sealed class ArchiveChecks
 
     /// <summary>For each group and entry, the step of the run that has committed it.</summary>
     private readonly List<long>[] _commits;
-    private SegmentHeader _newest = new();
+    private readonly Dictionary<int, SeenHistory> _histories = [];
     private DateTimeOffset _latestDate = DateTimeOffset.UnixEpoch;
-
-    /// <summary>Wrong clocks can end this. A date then no longer names one point.</summary>
-    private bool _datesRise = true;
 
     public ArchiveChecks(SimulatedWorld world, MemoryBucket objects, RaftBackupOptions options)
     {
@@ -55,29 +52,42 @@ internal sealed class ArchiveChecks
     public void Examine(bool rereads)
     {
         if (ExamineAsync(rereads).Exception?.InnerException is { } e)
-            _restores.Violated($"the archive ends with segment {_newest.Number}", $"a restore fails: {e.Message}");
+            _restores.Violated($"the archive has had {_points.Count} points", $"a restore fails: {e.Message}");
     }
 
     private async Task ExamineAsync(bool rereads)
     {
         var all = await StoredHistory.ListAsync(_bucket, default).ConfigureAwait(false);
-        if (!_single.Holds(all.Count == 1)) _single.Violated("one service writes to the bucket", $"it has {all.Count} histories");
-        var (known, before) = (_points.Count, _newest.Number);
-        (_newest, _) = await all[0].ReadEndAsync(default).ConfigureAwait(false);
-        foreach (var point in _newest.Number > before ? _newest.Points : [])
-            Add(await RestoredPoint.ReadAsync(new RestorePlan(all[0], _newest, point), _world.Groups).ConfigureAwait(false));
-
         var contents = await ArchiveContents.ReadAsync(_bucket, default).ConfigureAwait(false);
-        var history = contents.Histories[0];
-        bool IsListed(RestoredPoint point) => _datesRise
-            ? history.Spans.Any(span => span.From <= point.Plan.Date && point.Plan.Date <= span.To)
-            : _newest.Generations.Any(one => one.Number == point.Plan.Header.Current.Generation);
-        RequireRecent(IsListed);
-        if (history.Problem is { } problem) throw new InvalidDataException(problem);
-        foreach (var point in _points.Skip(rereads ? 0 : known).Where(IsListed))
+        foreach (var history in all)
         {
-            var plan = _datesRise || ReferenceEquals(point, _points[^1])
-                ? await contents.FindAsync(_datesRise ? point.Plan.Date : null, history: null, default).ConfigureAwait(false)
+            // If all processes have restarted after a gap, nothing tells the service from a copy.
+            var former = _histories.TryAdd(history.Number, new()) ? _histories.GetValueOrDefault(history.Number - 1) : null;
+            var tags = history.Mark.Writers;
+            if (!_single.Holds(tags.Count > 0 && former?.Writers?.Intersect(tags).Any() != true))
+                _single.Violated("the service knows all writers of its history", $"it begins history {history.Number}");
+            await ExamineAsync(history, contents, rereads).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ExamineAsync(StoredHistory stored, ArchiveContents contents, bool rereads)
+    {
+        var seen = _histories[stored.Number];
+        var (known, (newest, _)) = (seen.Points.Count, await stored.ReadEndAsync(default).ConfigureAwait(false));
+        foreach (var point in newest.Number > seen.Newest ? newest.Points : [])
+            Add(seen, await RestoredPoint.ReadAsync(new RestorePlan(stored, newest, point), _world.Groups).ConfigureAwait(false));
+        if ((seen.Newest = newest.Number) > 0) seen.Writers = [.. seen.Writers?.Intersect(newest.Writers) ?? newest.Writers];
+
+        var history = contents.Histories.First(one => one.Number == stored.Number);
+        bool IsListed(RestoredPoint point) => seen.DatesRise
+            ? history.Spans.Any(span => span.From <= point.Plan.Date && point.Plan.Date <= span.To)
+            : newest.Generations.Any(one => one.Number == point.Plan.Header.Current.Generation);
+        RequireRecent(seen.Points, IsListed);
+        if (history.Problem is { } problem) throw new InvalidDataException(problem);
+        foreach (var point in seen.Points.Skip(rereads ? 0 : known).Where(IsListed))
+        {
+            var plan = seen.DatesRise || ReferenceEquals(point, seen.Points[^1])
+                ? await contents.FindAsync(seen.DatesRise ? point.Plan.Date : null, stored.Number, default).ConfigureAwait(false)
                 : point.Plan;
             var found = await RestoredPoint.ReadAsync(plan, _world.Groups).ConfigureAwait(false);
             if (!_restores.Holds(plan.Point.Equals(point.Plan.Point)))
@@ -85,11 +95,12 @@ internal sealed class ArchiveChecks
         }
     }
 
-    private void Add(RestoredPoint point)
+    private void Add(SeenHistory seen, RestoredPoint point)
     {
         if (point.Plan.Header.Current.Bases.FirstOrDefault(one => _objects.Damaged.Contains(one.Name)) is { } damaged)
             _restores.Violated($"{damaged.Name} was damaged as it was written", $"it is a base of {point}");
-        _datesRise &= _points.Count == 0 || _points[^1].Plan.Date < point.Plan.Date;
+        seen.DatesRise &= seen.Points.Count == 0 || seen.Points[^1].Plan.Date < point.Plan.Date;
+        seen.Points.Add(point);
         _points.Add(point);
 
         long StepOf(RestoredPart part, int index) =>
@@ -103,12 +114,25 @@ internal sealed class ArchiveChecks
     }
 
     /// <summary>A restore to the oldest time that is promised needs the last point before it, too.</summary>
-    private void RequireRecent(Predicate<RestoredPoint> isListed)
+    private void RequireRecent(List<RestoredPoint> points, Predicate<RestoredPoint> isListed)
     {
-        foreach (var point in _points.Skip(_points.FindLastIndex(one => one.Plan.Date <= _latestDate - _keep)))
+        foreach (var point in points.Skip(points.FindLastIndex(one => one.Plan.Date <= _latestDate - _keep)))
         {
             if (!_kept.Holds(isListed(point)))
                 _kept.Violated($"a restore within the last {_keep.TotalSeconds:0} s needs {point}", "it is not listed");
         }
+    }
+
+    private sealed class SeenHistory
+    {
+        public List<RestoredPoint> Points { get; } = [];
+
+        public long Newest { get; set; }
+
+        /// <summary>The tags that all its segments have had; null before the first one.</summary>
+        public long[]? Writers { get; set; }
+
+        /// <summary>Wrong clocks can end this. A date then no longer names one point.</summary>
+        public bool DatesRise { get; set; } = true;
     }
 }

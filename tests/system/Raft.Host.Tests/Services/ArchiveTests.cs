@@ -93,12 +93,39 @@ public sealed class ArchiveTests
         Assert.Equal(1, await CoinsAsync(shop, "till"));
     }
 
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_restart_keeps_the_history_and_a_restore_gets_past_damaged_bases()
+    {
+        await using var shop = NewShop(out var backups);
+        backups.Every = TimeSpan.FromSeconds(1);
+        await shop.StartAsync("n1", "n2");
+        await ArchivedAsync(shop, backups);
+        var first = (await RaftArchive.FindAsync(backups, null, null, default)).Header.Current.Generation;
+        await shop.StopAsync();
+        await shop.StartAsync("n1", "n2");
+        await AddCoinAsync(shop, "till");
+        var plan = await Eventually.GetAsync(
+            async () => await RaftArchive.FindAsync(backups, await ArchivedAsync(shop, backups), null, default),
+            found => found.Header.Current.Generation > first);
+        Assert.Single(await RaftArchive.ListAsync(backups));
+        foreach (var file in plan.Header.Current.Bases.Skip(1).Select(one => Path.Combine(backups.To!, one.Name)))
+        {
+            var bytes = await File.ReadAllBytesAsync(file);
+            bytes[^1] ^= 1;
+            await File.WriteAllBytesAsync(file, bytes);
+        }
+
+        await RestoreAsync(shop, backups, plan.Date, "n2");
+
+        Assert.Equal(1, await CoinsAsync(shop, "till"));
+    }
+
     private static Shop NewShop(out RaftBackupOptions backups)
     {
         var shop = new Shop { MoreActors = actors => actors.Add<Courier>().HandlerTimeout = TimeSpan.FromMinutes(2) };
         var given = backups = new RaftBackupOptions { To = shop.PathOf("backups") };
-        shop.More = akka =>
-            akka.WithRaftBackup(own => (own.To, own.Key, own.RestoreIfEmpty) = (given.To, given.Key, given.RestoreIfEmpty));
+        shop.More = akka => akka.WithRaftBackup(
+            own => (own.To, own.Key, own.Every, own.RestoreIfEmpty) = (given.To, given.Key, given.Every, given.RestoreIfEmpty));
         return shop;
     }
 

@@ -25,6 +25,11 @@ internal static class ObjectNames
     public static string Base(int history, long generation, string group, long tag) =>
         $"{Bases(history)}{generation:d12}.{group}.{tag:x16}.backup";
 
+    /// <summary>Returns whether it is a call or an answer, and no object of somebody else's.</summary>
+    public static bool IsOfCall(string name) =>
+        name[Calls.Length..].Split('.') is ([_] or [_, "data" or "empty", _, ..]) and [{ Length: 16 } tag, ..]
+        && tag.All(char.IsAsciiHexDigitLower);
+
     /// <summary>Like the two below, it returns null for an object of somebody else's.</summary>
     public static int? HistoryOf(string mark) => (int?)NumberIn(Path.GetFileName(mark), digits: 6);
 

@@ -69,6 +69,19 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     public Task<SegmentHeader> ReadHeaderAsync(long number, CancellationToken stop) =>
         bucket.ReadAsync(ObjectNames.Segment(Number, number), content => HeaderInAsync(content, number), stop);
 
+    /// <returns>Null if it is missing or damaged.</returns>
+    public async Task<SegmentHeader?> TryReadHeaderAsync(long number, CancellationToken stop)
+    {
+        try
+        {
+            return await ReadHeaderAsync(number, stop).ConfigureAwait(false);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
     public Task<(SegmentHeader Header, SegmentBody Body)> ReadAsync(long number, CancellationToken stop) => bucket.ReadAsync(
         ObjectNames.Segment(Number, number),
         async content => (

@@ -42,6 +42,9 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
         bool IsReplaced(HistoryContents one) => begun.Exists(other => other.History.Number > one.History.Number
             && other.History.Mark is { IsSuccessor: true } mark && mark.Began >= one.To);
         var meant = begun.FindAll(one => !IsReplaced(one));
+        if (meant is [{ History.WhyUnreadable: { } why }] && begun.FindLast(one => one.History.WhyUnreadable is null) is { } old)
+            throw new InvalidDataException(
+                $"{why} To restore the one that ends at {HistoryContents.TextOf(old.To)}, add --history {old.History.Number}.");
         return meant.Count <= 1 ? meant.FirstOrDefault(named[0]).FindAsync(date, stop) : throw new InvalidDataException(
             $"Several services have written to {address}. Choose one with raft restore --history: "
             + string.Join("; ", meant.Select(one => $"{one.History.Number} ends at {HistoryContents.TextOf(one.To)}")) + ".");

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
@@ -28,6 +29,19 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
     public async Task RunAsync(
         RestorePlan plan, IReadOnlyList<VerifiedGroup> groups, ClusterRecovery wanted, CancellationToken stop)
     {
+        while (!await TryAsync(plan, groups, wanted, stop).ConfigureAwait(false))
+        {
+            var found = await plan.ReadGroupsAsync(stop).ConfigureAwait(false);
+            groups = [.. groups.Zip(found, (group, now) => group with { Header = now.Header })];
+        }
+
+        foreach (var warning in plan.Warnings) system.Log.Warning("{Warning}", warning);
+    }
+
+    /// <returns>False if the plan has replaced a damaged base.</returns>
+    private async Task<bool> TryAsync(
+        RestorePlan plan, IReadOnlyList<VerifiedGroup> groups, ClusterRecovery wanted, CancellationToken stop)
+    {
         var all = new List<Target>();
         try
         {
@@ -39,12 +53,15 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
                 await one.Import.BeginBaseAsync(stop).ConfigureAwait(false);
             }
 
-            foreach (var one in all) await WriteBaseAsync(plan, one, stop).ConfigureAwait(false);
+            var areWhole = true;
+            foreach (var one in all) areWhole &= await TryWriteBaseAsync(plan, one, stop).ConfigureAwait(false);
+            if (!areWhole) return false;
             await WriteLogAsync(plan, all.ToDictionary(one => one.Id), stop).ConfigureAwait(false);
 
             // A start looks at the first group to see whether a restore is complete.
             foreach (var (import, events) in all.Select(one => (one.Import, one.Log.End(one.End, one.Cluster))).Reverse())
                 await import.AppendAsync(events, stop).ConfigureAwait(false);
+            return true;
         }
         finally
         {
@@ -76,12 +93,13 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
         return new Target(settings.Group, new JournalImport(system, settings, group.Header), log, end, cluster);
     }
 
-    private async Task WriteBaseAsync(RestorePlan plan, Target target, CancellationToken stop)
+    private async Task<bool> TryWriteBaseAsync(RestorePlan plan, Target target, CancellationToken stop)
     {
-        var state = await plan.ReadBaseAsync(target.Id, WriteAsync, stop).ConfigureAwait(false);
+        if (await plan.TryReadBaseAsync(target.Id, WriteAsync, stop).ConfigureAwait(false) is not { } state) return false;
         await target.Import.CompleteBaseAsync(state, target.Cluster, new Term(target.End.Last.Term), stop).ConfigureAwait(false);
+        return true;
 
-        async Task<Digest> WriteAsync(SnapshotBytes header, Stream bytes)
+        async Task<Digest?> WriteAsync(SnapshotBytes header, Stream bytes)
         {
             var written = await target.Import.WriteAsync(bytes, stop).ConfigureAwait(false);
             if (verifier is not null) RaftBackup.RequireSignature(header, written, verifier);

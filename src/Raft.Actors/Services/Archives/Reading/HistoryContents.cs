@@ -10,6 +10,9 @@ internal sealed class HistoryContents(StoredHistory history)
 {
     /// <summary>The generations as far as their objects are there.</summary>
     private readonly List<ArchiveGeneration> _whole = [];
+
+    /// <summary>The groups that have a base in the last of them.</summary>
+    private HashSet<string> _based = [];
     private SegmentHeader _header = new();
     private string? _problem = history.WhyUnreadable;
     private bool _hasDamagedEnd;
@@ -43,6 +46,23 @@ internal sealed class HistoryContents(StoredHistory history)
     public static string TextOf(long date) =>
         DateTimeOffset.FromUnixTimeMilliseconds(date).ToString("yyyy-MM-dd HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
+    /// <summary>Returns the error for a segment that can't be read, with the newest point before it.</summary>
+    public static async Task<InvalidDataException> DamageAsync(
+        StoredHistory history, IReadOnlyList<ArchiveGeneration> generations, long segment, CancellationToken stop)
+    {
+        var (number, header) = (segment, default(SegmentHeader));
+        while (header is null && generations.LastOrDefault(one => one.FirstSegment < number) is { } before)
+        {
+            number = Math.Min(number - 1, before.LastSegment);
+            header = await history.TryReadHeaderAsync(number, stop).ConfigureAwait(false);
+        }
+
+        return new InvalidDataException(
+            $"The object {ObjectNames.Segment(history.Number, segment)} is missing or damaged, and " + (header is null
+                ? "there is no point before it."
+                : $"the newest point before it is --at \"{TextOf(header.Generations[^1].To)}\"."));
+    }
+
     public BackupHistory Describe()
     {
         var spans = new List<BackupSpan>();
@@ -67,24 +87,26 @@ internal sealed class HistoryContents(StoredHistory history)
         if (found is null || (date > found.To && endsEarly))
         {
             string[] nearest = [.. new[] { found?.To, next?.From }.OfType<long>().Select(TextOf)];
-            var advice = nearest.Length > 0 ? $"The nearest time that it has is {string.Join(" or ", nearest)}." : "";
+            var advice = nearest.Length > 0 ? $"The nearest time for --at is {string.Join(" or ", nearest)}." : "";
             var wanted = date == long.MaxValue ? "its newest point" : TextOf(date);
             throw new InvalidDataException($"{_problem} History {history.Number} can't restore {wanted}. {advice}".Trim());
         }
 
-        // Each header knows the newest point up to its segment, so this finds the first segment with a later one than wanted.
+        // Each header knows the newest point up to its segment, so this finds the first segment that reaches the date.
         var (low, high) = (date >= found.To ? found.LastSegment : found.FirstSegment, found.LastSegment);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var isLater = (await history.ReadHeaderAsync(middle, stop).ConfigureAwait(false)).Generations[^1].To > date;
-            (low, high) = isLater ? (low, middle) : (middle + 1, high);
+            var isEarlier = (await history.TryReadHeaderAsync(middle, stop).ConfigureAwait(false))?.Generations[^1].To < date;
+            (low, high) = isEarlier ? (middle + 1, high) : (low, middle);
         }
 
         while (true)
         {
-            var header = await history.ReadHeaderAsync(low, stop).ConfigureAwait(false);
-            if (header.Points.LastOrDefault(one => one.Date <= date) is { } point) return new RestorePlan(history, header, point);
+            var header = await history.TryReadHeaderAsync(low, stop).ConfigureAwait(false)
+                ?? throw await DamageAsync(history, _whole, low, stop).ConfigureAwait(false);
+            if (header.Points.LastOrDefault(one => one.Date <= date) is { } point)
+                return new RestorePlan(history, header, point) { Generations = _whole };
             low = Math.Min(low - 1, header.Generations[^1].LastSegment);
         }
     }
@@ -103,7 +125,12 @@ internal sealed class HistoryContents(StoredHistory history)
                 var before = _header.Generations.LastOrDefault(one => one.Number < generation.Number);
                 var hasGap = generation.FollowsGap || _whole.Count == 0 || _whole[^1].LastSegment != before!.LastSegment;
                 if (header.Current.FindLost(bases) is { } lost) OnLost(lost);
-                else _whole.Add(new ArchiveGeneration(header.Generations[^1]) { FollowsGap = hasGap });
+
+                // A restore replaces a lost base by the one before it.
+                var lacking = header.Current.Bases.Where(one => bases.GetValueOrDefault(one.Name) != one.Length);
+                if (lacking.Any(one => hasGap || !_based.Contains(one.Group))) return;
+                _whole.Add(new ArchiveGeneration(header.Generations[^1]) { FollowsGap = hasGap });
+                _based = [.. header.Current.Bases.Select(one => one.Group)];
                 return;
             }
             catch (InvalidDataException e)

@@ -15,6 +15,15 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     /// <summary>A day can have 30,000 small segments, so several are on their way.</summary>
     private const int SegmentsAhead = 12;
 
+    /// <summary>The earlier bases of the groups whose own are damaged.</summary>
+    private readonly Dictionary<string, BaseSet> _earlier = [];
+
+    /// <summary>The generations whose objects are there.</summary>
+    public IReadOnlyList<ArchiveGeneration> Generations { get; init; } = [];
+
+    /// <summary>Which bases were replaced by earlier ones, as sentences.</summary>
+    public List<string> Warnings { get; } = [];
+
     public DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds(Point.Date);
 
     /// <summary>Returns the groups with the headers of their bases, in the order of the point's ends.</summary>
@@ -23,11 +32,35 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
         List<VerifiedGroup> groups = [];
         foreach (var id in Point.Ends.Select(end => GroupId.Parse(end.Group)))
         {
-            var header = await ReadBaseAsync(id, (found, _) => Task.FromResult(found), stop).ConfigureAwait(false);
+            SnapshotBytes? header = null;
+            while (header is null)
+                header = await TryReadBaseAsync(id, (found, _) => Task.FromResult(found), stop).ConfigureAwait(false);
             groups.Add(new VerifiedGroup(new GroupJournal(id, header.JournalCluster), header, Position: 0));
         }
 
         return [.. groups];
+    }
+
+    /// <summary>Reads a base. If it is damaged, the one before it takes its place, and the result is null.</summary>
+    /// <exception cref="InvalidDataException">It is damaged, and no log leads here from an earlier one.</exception>
+    public async Task<T?> TryReadBaseAsync<T>(GroupId group, Func<SnapshotBytes, Stream, Task<T>> read, CancellationToken stop)
+    {
+        try
+        {
+            return await ReadBaseAsync(group, read, stop).ConfigureAwait(false);
+        }
+        catch (InvalidDataException e)
+        {
+            if (Generations.Where(one => one.Number <= SetOf(group.Value).Generation).ToArray() is not [.., var before, var own])
+                throw;
+            var header = own.FollowsGap ? null : await History.TryReadHeaderAsync(before.LastSegment, stop).ConfigureAwait(false);
+            if (header?.Current.Bases.Any(one => one.Group == group.Value) != true)
+                throw new InvalidDataException(
+                    $"{e.Message} The newest point before it is --at \"{HistoryContents.TextOf(before.To)}\".", e);
+            _earlier[group.Value] = header.Current;
+            Warnings.Add($"{e.Message} The restore reaches the same point from the base before it.");
+            return default;
+        }
     }
 
     /// <param name="group">The group.</param>
@@ -35,7 +68,7 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     /// <param name="stop">Stops reading.</param>
     public Task<T> ReadBaseAsync<T>(GroupId group, Func<SnapshotBytes, Stream, Task<T>> read, CancellationToken stop)
     {
-        var stored = Header.Current.Bases.First(one => one.Group == group.Value);
+        var stored = BaseOf(group.Value);
         return History.Bucket.ReadAsync(stored.Name, ReadAsync, stop);
 
         async Task<T> ReadAsync(Stream content)
@@ -51,12 +84,12 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
         [EnumeratorCancellation] CancellationToken stop)
     {
         var ends = Point.Ends.ToDictionary(end => end.Group, end => end.Last.Index);
-        var reached = Header.Current.Bases.ToDictionary(one => one.Group, one => one.Index);
-        var ahead = new Queue<Task<(SegmentHeader Header, SegmentBody Body)>>();
-        for (var next = Header.Current.Generation; next <= Header.Number || ahead.Count > 0;)
+        var reached = ends.Keys.ToDictionary(id => id, id => BaseOf(id).Index);
+        var ahead = new Queue<Task<SegmentBody>>();
+        for (var next = ends.Keys.Min(id => SetOf(id).Generation); next <= Header.Number || ahead.Count > 0;)
         {
-            while (next <= Header.Number && ahead.Count < SegmentsAhead) ahead.Enqueue(History.ReadAsync(next++, stop));
-            foreach (var run in (await ahead.Dequeue().ConfigureAwait(false)).Body.Runs)
+            while (next <= Header.Number && ahead.Count < SegmentsAhead) ahead.Enqueue(ReadBodyAsync(next++, stop));
+            foreach (var run in (await ahead.Dequeue().ConfigureAwait(false)).Runs)
             {
                 var after = reached.GetValueOrDefault(run.Group);
                 var to = Math.Min(ends.GetValueOrDefault(run.Group), run.LastIndex);
@@ -75,4 +108,20 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
 
     private static InvalidDataException Gap(string group, long after) =>
         new($"The archive lacks entry {after + 1} of group {group}.");
+
+    private BaseSet SetOf(string group) => _earlier.GetValueOrDefault(group, Header.Current);
+
+    private ArchivedBase BaseOf(string group) => SetOf(group).Bases.First(one => one.Group == group);
+
+    private async Task<SegmentBody> ReadBodyAsync(long number, CancellationToken stop)
+    {
+        try
+        {
+            return (await History.ReadAsync(number, stop).ConfigureAwait(false)).Body;
+        }
+        catch (InvalidDataException)
+        {
+            throw await HistoryContents.DamageAsync(History, Generations, number, stop).ConfigureAwait(false);
+        }
+    }
 }

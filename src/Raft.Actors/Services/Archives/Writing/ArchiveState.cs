@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Archives.Layout;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Archives.Writing;
 
@@ -7,6 +8,8 @@ namespace Raft.Actors.Archives.Writing;
 internal sealed class ArchiveState
 {
     public CutQueue Cuts { get; } = new();
+
+    public ArchiveTags Tags { get; } = new();
 
     /// <summary>Null until the history is found.</summary>
     public ArchiveEnd? End { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -20,6 +23,9 @@ internal sealed class ArchiveState
     /// <summary>The bases that were read back, until a header has them.</summary>
     public ConcurrentDictionary<(int History, long Generation, string Group), ArchivedBase> Bases { get; } = new();
 
+    /// <summary>The generation of a base that has failed several times in a row; 0 for none.</summary>
+    public long Failing { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the process is about to stop, so that nothing waits for more entries.</summary>
     public bool IsHurried { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -32,4 +38,5 @@ internal sealed class ArchiveState
 /// <param name="Of">The history and the header that it has compared with the objects.</param>
 /// <param name="Lost">An object that its newest points need, and that is missing or has changed; null for none.</param>
 /// <param name="Rival">The newest history, if that is a later one; otherwise null.</param>
-internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, HistoryMark? Rival);
+/// <param name="Newest">The number of the newest segment, whoever has written it.</param>
+internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, HistoryMark? Rival, long Newest);

@@ -9,6 +9,9 @@ namespace Raft.Actors.Archives.Writing;
 /// </summary>
 internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state)
 {
+    /// <summary>So many segments stay after a generation, so that a deposed leader finds its next number taken.</summary>
+    private const int Fence = 16;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private TimeSpan _auditedAt;
@@ -17,7 +20,8 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
     public async Task AuditAsync(CancellationToken stop)
     {
         if (state.End is not { } end || !end.Header.BaseSets().Any()) return;
-        var isNew = state.Audit is not { } last || last.Of.Header.Current?.Generation != end.Header.Current?.Generation;
+        var isNew = state.Audit is not { } last || last.Of.History.Number != end.History.Number
+            || last.Of.Header.Current?.Generation != end.Header.Current?.Generation;
         if (!isNew && service.Now - _auditedAt < Interval) return;
 
         var all = await StoredHistory.ListAsync(end.History.Bucket, stop).ConfigureAwait(false);
@@ -29,7 +33,8 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
             service.Log.Warning(
                 "Another service has begun history {Other} at {Address}, so a restore must name history {Own}.",
                 rival.Number, end.History.Bucket.Address, end.History.Number);
-        (state.Audit, _auditedAt) = (new ArchiveAudit(end, lost, rival), service.Now);
+        var (newest, _) = await end.History.SegmentsAsync(stop).FirstOrDefaultAsync(stop).ConfigureAwait(false);
+        (state.Audit, _auditedAt) = (new ArchiveAudit(end, lost, rival, newest), service.Now);
     }
 
     public async Task PruneAsync(CancellationToken stop)
@@ -44,10 +49,12 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
                 await history.Bucket.DeleteAsync(name, stop).ConfigureAwait(false);
         }
 
+        bool IsInGap(long number) => number < header.BaseSets().FirstOrDefault()?.Generation
+            && !header.Generations.Any(one => one.Number <= number && number <= one.LastSegment + Fence);
         await foreach (var (number, _) in history.SegmentsAsync(stop).ConfigureAwait(false))
         {
-            if (number < oldest) await history.Bucket.DeleteAsync(ObjectNames.Segment(history.Number, number), stop)
-                .ConfigureAwait(false);
+            if (number < oldest || IsInGap(number))
+                await history.Bucket.DeleteAsync(ObjectNames.Segment(history.Number, number), stop).ConfigureAwait(false);
         }
 
         _pruned = (history.Number, oldest, kept[^1]);

@@ -56,7 +56,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var state = _state = new ArchiveState();
-        var cuts = new CutTaker(service, group => state.End?.LastOf(group) ?? LogIndex.Zero);
+        var cuts = new CutTaker(service, state.Tags, group => state.End?.LastOf(group) ?? LogIndex.Zero);
         var upkeep = new ArchiveUpkeep(service, state);
         BaseUploader[] bases = [new(service, state, header => header.Current), new(service, state, header => header.Next)];
         (Func<CancellationToken, Task> Step, TimeSpan Pause)[] parts =

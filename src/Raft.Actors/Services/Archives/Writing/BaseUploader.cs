@@ -14,6 +14,8 @@ namespace Raft.Actors.Archives.Writing;
 /// <param name="setOf">Chooses the set. Each has its own uploader, so that a new group does not wait for a large one.</param>
 internal sealed class BaseUploader(IArchivedService service, ArchiveState state, Func<SegmentHeader, BaseSet?> setOf)
 {
+    private const int FailingAfter = 3;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private int _attempts;
@@ -32,10 +34,16 @@ internal sealed class BaseUploader(IArchivedService service, ArchiveState state,
                 var backup = await OpenAsync(source, group, stop).ConfigureAwait(false);
                 state.Bases[key] = await UploadAsync(end.History.Bucket, backup, key, stop).ConfigureAwait(false);
                 _attempts = 0;
+                if (state.Failing == set.Generation) state.Failing = 0;
             }
             catch (Exception) when (!IsWanted((end.History.Number, set.Generation, group.Id)))
             {
                 // Another leader was faster, or a gap has made it useless.
+            }
+            catch (Exception) when (_attempts >= FailingAfter)
+            {
+                state.Failing = set.Generation;
+                throw;
             }
             finally
             {

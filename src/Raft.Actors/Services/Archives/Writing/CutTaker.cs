@@ -8,8 +8,9 @@ namespace Raft.Actors.Archives.Writing;
 /// instant. If several groups are busy, their leaders hold commits in between, or the two would never be equal.
 /// </summary>
 /// <param name="service">The groups.</param>
+/// <param name="tags">The polls exchange them.</param>
 /// <param name="archivedOf">Returns up to which entry the archive has a group's log.</param>
-internal sealed class CutTaker(IArchivedService service, Func<GroupId, LogIndex> archivedOf)
+internal sealed class CutTaker(IArchivedService service, ArchiveTags tags, Func<GroupId, LogIndex> archivedOf)
 {
     private const int Attempts = 4;
 
@@ -62,18 +63,30 @@ internal sealed class CutTaker(IArchivedService service, Func<GroupId, LogIndex>
     private async Task<GroupCut[]> FindAllAsync(IReadOnlyList<IArchivedGroup> groups, CancellationToken stop) =>
         [.. (await Task.WhenAll(groups.Select(group => FindAsync(group, stop))).ConfigureAwait(false)).OfType<GroupCut>()];
 
+    private async Task<List<CommitPosition>> PollAsync(IArchivedGroup group, IReadOnlyList<long> told, CancellationToken stop)
+    {
+        var get = new GetCommitPosition { Archived = archivedOf(group.Id), Tags = told };
+        var answers = await group.PollAsync(get, some => some.ConfirmedLeader() is not null, stop).ConfigureAwait(false);
+        tags.Add(answers.SelectMany(one => one.Tags));
+        return answers;
+    }
+
     /// <returns>Null if the group has never had a leader.</returns>
     private async Task<GroupCut?> FindAsync(IArchivedGroup group, CancellationToken stop)
     {
-        var get = new GetCommitPosition { Archived = archivedOf(group.Id) };
-        var answers = await group.PollAsync(get, some => some.ConfirmedLeader() is not null, stop).ConfigureAwait(false);
+        var answers = await PollAsync(group, tags.All, stop).ConfigureAwait(false);
+        if (group.Id == service.First.Id && !tags.Writers.Any() && answers.ConfirmedLeader() is not null)
+            answers = await PollAsync(group, [service.NewTag()], stop).ConfigureAwait(false);
         var isEmpty = group.MayBeEmpty && !_previous.ContainsKey(group.Id) && !answers.Exists(one => one.HasEntries);
         return answers.ConfirmedLeader() switch
         {
+            { AwaitsFormat: true } => throw new NoAnswerException(
+                $"Group {group.Id} can't be backed up until each of its members has started with this release."),
             { IsArchived: true } leader => new GroupCut(group, leader),
             { } leader => throw new NoAnswerException(
                 $"{leader.NodeId} leads group {group.Id} and has no backup address: give all nodes the same one."),
-            _ => isEmpty ? null : throw new NoAnswerException($"Group {group.Id} has no leader that runs this release."),
+            _ => isEmpty ? null : throw new NoAnswerException(
+                $"Group {group.Id} has no leader, or it and a majority don't yet run this release with a backup address."),
         };
     }
 }

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Akka.Event;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Protocol;
@@ -16,7 +17,7 @@ internal sealed record ArchiveEnd(StoredHistory History, SegmentHeader Header)
 /// <summary>
 /// Finds the history that a service may continue, or claims a new one. So no service writes into that of another.
 /// </summary>
-internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQueue cuts, bool isOfNodeProgram)
+internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQueue cuts, ArchiveTags tags, bool isOfNodeProgram)
 {
     private int _tested;
 
@@ -25,26 +26,41 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
     {
         var all = await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false);
         var cut = (await cuts.WaitAsync(TimeSpan.MinValue, stop).ConfigureAwait(false))[^1];
-        var isSuccessor = cut.Groups[0].Leader.Term.Value >= Term.HistoryGap;
+        var (isSuccessor, left, unused) = (cut.Groups[0].Leader.Term.Value >= Term.HistoryGap, 0, default(ArchiveEnd));
         foreach (var history in Enumerable.Reverse(all).Where(one => one.Mark.FirstGroup is not null))
         {
-            if (history.WhyUnreadable is null)
-            {
-                if (await ContinueAsync(history, cut, stop).ConfigureAwait(false) is { } end) return end;
-            }
-            else if (IsOf(cut, [history.Mark.FirstGroup]))
-            {
-                isSuccessor = true;
-                break;
-            }
+            var (header, last) = history.WhyUnreadable is null
+                ? await history.ReadEndAsync(stop).ConfigureAwait(false)
+                : (new SegmentHeader(), 0);
+            if (!IsOf(cut, header.Groups.Append(history.Mark.FirstGroup))) continue;
+            isSuccessor = true;
+            if (history.WhyUnreadable is not null) break;
+
+            // A history without a segment may be one that a copy has just claimed.
+            if (last == 0 && !Knows(history.Mark.Writers)) unused ??= new ArchiveEnd(history, header);
+            else if (!await IsOwnAsync(header, cut, stop).ConfigureAwait(false)) left = Math.Max(left, history.Number);
+            else return await ContinueAsync(history, header, last, stop).ConfigureAwait(false);
         }
 
+        if (unused?.History.Number > left)
+            return await ContinueAsync(unused.History, unused.Header, last: 0, stop).ConfigureAwait(false);
+        if (left > 0)
+            service.Log.Warning(
+                "History {History} at {Address} does not end in this service's log, so a new one begins. Either a copy of the "
+                + "disks was started, or all nodes have restarted after a gap. Give a copy another address.",
+                left, bucket.Address);
+        return await ClaimAsync(all, cut, isSuccessor, stop).ConfigureAwait(false);
+    }
+
+    private async Task<ArchiveEnd?> ClaimAsync(List<StoredHistory> all, ServiceCut cut, bool isSuccessor, CancellationToken stop)
+    {
         if (bucket.KeyId.Length == 0 && all.Exists(one => one.Mark.KeyId.Length > 0))
             throw new IOException(
                 $"{bucket.Address} has encrypted backups, and this node has no key. Set it, or another address.");
         var mark = new HistoryMark { KeyId = bucket.KeyId, IsSuccessor = isSuccessor, FirstGroup = cut.Groups[0].Identity() };
         (mark.Number, mark.Began) = ((all.LastOrDefault()?.Number ?? 0) + 1, service.UtcNow.ToUnixTimeMilliseconds());
         mark.IsOfNodeProgram = isOfNodeProgram;
+        mark.Writers.Add(tags.Writers);
 
         // Somebody may have deleted a mark and left its objects.
         var claimed = new StoredHistory(bucket, mark);
@@ -64,19 +80,44 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
     private static IEnumerable<(GroupCut Now, ArchivedGroup Then)> PairsOf(ServiceCut cut, IEnumerable<ArchivedGroup> archived) =>
         cut.Groups.Join(archived, now => (now.Id, now.Leader.Cluster.Value), then => (then.Id, then.Cluster), ValueTuple.Create);
 
-    private async Task<ArchiveEnd?> ContinueAsync(StoredHistory history, ServiceCut cut, CancellationToken stop)
-    {
-        var (header, last) = await history.ReadEndAsync(stop).ConfigureAwait(false);
-        if (!IsOf(cut, header.Groups.Append(history.Mark.FirstGroup))) return null;
+    private bool Knows(IEnumerable<long> some) => some.Intersect(tags.All).Any();
 
-        // A copy of the service's disks has the same journals, but its log is behind the archive or has gone another way.
+    /// <summary>
+    /// A copy of the service's disks has the same journals, and can have the same terms and indexes. So the logs must have the
+    /// last archived entries, or a running process must know the header's writer.
+    /// </summary>
+    private async Task<bool> IsOwnAsync(SegmentHeader header, ServiceCut cut, CancellationToken stop)
+    {
         bool IsBehind() => PairsOf(cut, header.Groups).Any(pair => pair.Now.Last.Index.Value < pair.Then.Last.Index);
         if (IsBehind()) cut = (await cuts.WaitAsync(service.Now, stop).ConfigureAwait(false))[^1];
-        if (IsBehind()) return null;
+        if (IsBehind()) return false;
+
+        var hash = (long)XxHash3.HashToUInt64(ArchiveFrames.Of(header).Span) | long.MinValue;
+        var (proofs, hasAll) = (header.Writers.Append(hash), true);
         foreach (var (now, then) in PairsOf(cut, header.Groups))
         {
             var own = await now.ReadAsync(then.Last.Index, then.Last.Index, stop).ConfigureAwait(false);
-            if (own.Previous is { } entry && !RaftCodec.ToProto(entry).Equals(then.Last)) return null;
+            if (own.Previous is { } entry && !RaftCodec.ToProto(entry).Equals(then.Last)) return false;
+            hasAll &= own.Previous is not null;
+            var tail = Knows(proofs) ? [] : await now.ReadTailAsync(then.Last.Index, stop).ConfigureAwait(false);
+            if (tail.Zip(then.Tail).Any(pair => pair.First != pair.Second)) return false;
+        }
+
+        if (Knows(proofs)) return true;
+        if (hasAll) tags.Add([hash]);
+        var answers = await service.First.PollAsync(new GetCommitPosition { Tags = tags.All }, _ => hasAll, stop)
+            .ConfigureAwait(false);
+        tags.Add(answers.SelectMany(one => one.Tags));
+        return hasAll || Knows(proofs);
+    }
+
+    private async Task<ArchiveEnd> ContinueAsync(StoredHistory history, SegmentHeader header, long last, CancellationToken stop)
+    {
+        // The log proves nothing about a base that is ahead of it, and no point has used such a base yet.
+        foreach (var set in Knows(header.Writers) ? [] : header.BaseSets())
+        {
+            var ahead = set.Bases.Where(one => header.Groups.Any(log => log.Id == one.Group && log.Last.Index < one.Index));
+            foreach (var one in ahead.ToArray()) set.Bases.Remove(one);
         }
 
         await TestAsync(history.Mark, stop).ConfigureAwait(false);

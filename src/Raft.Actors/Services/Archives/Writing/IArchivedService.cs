@@ -20,7 +20,7 @@ internal interface IArchivedService
 
     ILoggingAdapter Log { get; }
 
-    /// <summary>Returns a random number.</summary>
+    /// <summary>Returns a random number that is not negative.</summary>
     long NewTag();
 
     Task PauseAsync(TimeSpan time, CancellationToken stop);

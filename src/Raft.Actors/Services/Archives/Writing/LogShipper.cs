@@ -12,9 +12,10 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     /// <summary>Stores charge for each request, so a segment collects about three cuts.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2.5);
 
-    private readonly HistoryClaim _claim = new(service, bucket, state.Cuts, options.IsOfNodeProgram);
+    private readonly HistoryClaim _claim = new(service, bucket, state.Cuts, state.Tags, options.IsOfNodeProgram);
     private SegmentDraft? _draft;
     private ArchiveAudit? _loss;
+    private ArchiveAudit? _audit;
     private TimeSpan _seen = TimeSpan.MinValue;
     private TimeSpan _savedAt = service.Now - Linger;
 
@@ -23,7 +24,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     /// <summary>Waits for the next cut, and uploads what is due.</summary>
     public async Task StepAsync(CancellationToken stop)
     {
-        if (state.Audit is { Lost: not null } audit && audit != _loss) (_loss, _draft) = (audit, null);
+        if (state.Audit is { } audit && audit != _audit) OnAudit(_audit = audit);
         if (_draft is null && !await ResumeAsync(stop).ConfigureAwait(false)) return;
         var cuts = await state.Cuts.WaitAsync(_seen, stop).ConfigureAwait(false);
         var newest = cuts[^1];
@@ -44,6 +45,14 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
             state.Cuts.RemoveBefore(state.Restorable = unchanged);
     }
 
+    private void OnAudit(ArchiveAudit audit)
+    {
+        if (audit.Lost is not null) (_loss, _draft) = (audit, null);
+
+        // An idle service tries no write that would show it another writer.
+        if (audit.Newest > state.End!.Header.Number) _draft = null;
+    }
+
     private async Task<bool> ResumeAsync(CancellationToken stop)
     {
         if (await _claim.OpenAsync(stop).ConfigureAwait(false) is not { } end) return false;
@@ -52,6 +61,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         var header = end.Header;
         if (state.End is { } former && former.History.Number == end.History.Number && former.Header.Number > header.Number)
             (header.Number, header.Current, header.Next) = (former.Header.Number, null, null);
+        if (state.End?.History.Number != end.History.Number) (state.Restorable, state.Failing) = (null, 0);
         (state.End, _draft, _seen) = (end, new SegmentDraft(header), TimeSpan.MinValue);
         return true;
     }
@@ -66,6 +76,8 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         return needsLost ? $"the object {_loss!.Lost} is missing or has changed"
             : recovered is not null ? $"group {recovered.Id} was recovered"
             : Draft.Header.Current is not null && Draft.IsFarAheadOf(cut) ? "the clock is far behind its newest point"
+            : Draft.HasWaitedTooLong && Draft.Header.BaseSets().Any(set => set.Generation == state.Failing)
+                ? "its bases keep failing"
             : Draft.Header.BaseSets().Any() ? null
             : "its last object is missing or damaged";
     }
@@ -111,11 +123,22 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         return false;
     }
 
+    /// <summary>Adds what shows the next writer whether the history is its own.</summary>
+    private async Task AddProofAsync(SegmentDraft draft, CancellationToken stop)
+    {
+        draft.Header.Writers.Clear();
+        draft.Header.Writers.Add(state.Tags.Writers);
+        var bare = draft.Header.Groups.Where(log => log.Tail.Count == 0 && draft.Begun.Contains(log.Id));
+        foreach (var (log, source) in bare.Join(state.Cuts.Newest!.Groups, log => log.Id, now => now.Id, ValueTuple.Create))
+            log.Tail.Add(await source.ReadTailAsync(log.Last.Index, stop).ConfigureAwait(false));
+    }
+
     /// <returns>False if another leader was first. Then, as after a failure, the next step reads the history again.</returns>
     private async Task<bool> SaveAsync(CancellationToken stop)
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
         var (restorable, header) = (draft.Seal(), draft.Header);
+        await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Number == history.Number
             && intact.Generation == header.Current?.Generation)
             draft.Expire(before: service.UtcNow - options.Keep);

@@ -10,11 +10,16 @@ namespace Raft.Actors.Archives.Writing;
 /// </summary>
 internal sealed class RollCall(IArchivedService service, Bucket bucket)
 {
+    private const int MaxObjects = 1000;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MinWait = 3 * Interval;
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
 
     private readonly string _own = $"{ObjectNames.Calls}{service.NewTag():x16}";
+
+    /// <summary>Since when each object is there, by this process's clock.</summary>
+    private Dictionary<string, TimeSpan> _seen = [];
 
     /// <summary>Answers the calls of other processes, until the token is cancelled.</summary>
     /// <param name="hasData">Returns whether this process has data or is about to; null to stay silent.</param>
@@ -38,6 +43,7 @@ internal sealed class RollCall(IArchivedService service, Bucket bucket)
         for (var began = service.Now; ; await service.PauseAsync(Interval / 5, stop).ConfigureAwait(false))
         {
             var (waited, names) = (service.Now - began, await ListAsync(stop).ConfigureAwait(false));
+            if (!names.Contains(_own)) throw new IOException("Its call was deleted, and maybe an answer. Start it again.");
             var start = AnswerOf(_own, hasData: true, node: "");
             var alive = names.Find(name => name.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
             NodeId[] silent = [.. others.Where(node => !names.Contains(AnswerOf(_own, hasData: false, node.Value)))];
@@ -53,13 +59,18 @@ internal sealed class RollCall(IArchivedService service, Bucket bucket)
     private static string AnswerOf(string call, bool hasData, string node) => $"{call}.{(hasData ? "data" : "empty")}.{node}";
 
     private ValueTask<List<string>> ListAsync(CancellationToken stop) =>
-        bucket.ListAsync(ObjectNames.Calls, stop).Select(one => one.Name).ToListAsync(stop);
+        bucket.ListAsync(ObjectNames.Calls, stop).Select(one => one.Name).Where(ObjectNames.IsOfCall).ToListAsync(stop);
 
     private async Task AnswerAsync(Func<Task<bool?>> hasData, CancellationToken stop)
     {
         if (await hasData().ConfigureAwait(false) is not { } has) return;
         var names = await ListAsync(stop).ConfigureAwait(false);
-        var calls = names.Where(name => name.Length == _own.Length && name != _own);
+        _seen = names.ToDictionary(name => name, name => _seen.GetValueOrDefault(name, service.Now));
+
+        // A caller that has crashed leaves its objects. A call goes before its answers, so one that was only paused notices.
+        var stale = names.FindAll(name => names.Count > MaxObjects || service.Now - _seen[name] > 2 * MaxWait);
+        foreach (var name in stale) await bucket.DeleteAsync(name, stop).ConfigureAwait(false);
+        var calls = names.Except(stale).Where(name => name.Length == _own.Length && name != _own);
         foreach (var answer in calls.Select(call => AnswerOf(call, has, service.Self.Value)).Except(names))
             await bucket.Plain.CreateAsync(answer, [], stop).ConfigureAwait(false);
     }

@@ -21,6 +21,12 @@ internal sealed class SegmentDraft
     /// <summary>Dates keep rising while a clock is up to so many milliseconds behind the newest point.</summary>
     private const long MaxClockError = 60_000;
 
+    /// <summary>So many segments without a point wait for bases that keep failing.</summary>
+    private const int MaxWaitingSegments = 256;
+
+    /// <summary>So many empty entries wait at most, because a restart needs the last archived entry in the log.</summary>
+    private const int MaxIdleEntries = 500;
+
     private Dictionary<string, ArchivedGroup> _groups;
     private int _bytes;
 
@@ -52,6 +58,12 @@ internal sealed class SegmentDraft
         private set;
     }
 
+    public bool HasWaitedTooLong => Header.Number - MaxWaitingSegments
+        > Math.Max(Header.Next?.Generation ?? 0, Header.Generations.LastOrDefault()?.LastSegment ?? 0);
+
+    /// <summary>The groups whose archived log begins in this segment.</summary>
+    public HashSet<string> Begun { get; } = [];
+
     public ArchivedGroup this[string group] => _groups[group];
 
     private long NewestDate => Header.Generations.LastOrDefault(one => one.LastSegment > 0)?.To ?? 0;
@@ -78,6 +90,8 @@ internal sealed class SegmentDraft
             var (group, known) = (now.Identity(), former.GetValueOrDefault(now.Id));
             group.Last = known?.Last ?? RaftCodec.ToProto(now.Last);
             (group.PointIndex, group.BaseFrom) = (known?.PointIndex ?? 0, known?.BaseFrom ?? group.Last.Index);
+            if (known is null) Begun.Add(now.Id);
+            else group.Tail.Add(known.Tail);
             if (known?.Voters.Equals(group.Voters) != true) IsAwaited = true;
             Header.Groups.Add(group);
         }
@@ -104,8 +118,12 @@ internal sealed class SegmentDraft
         var run = new EntryRun { Group = group, Entries = EntriesCodec.Encode(entries), LastIndex = entries[^1].Index.Value };
         Body.Runs.Add(run);
         (this[group].Last, _bytes) = (RaftCodec.ToProto(entries[^1].Point), _bytes + run.Entries.Length);
-        if (entries.All(entry => entry.Kind == EntryKind.NoOp)) return;
-        (HasChanges, Header.IsBehind, Header.LogBytes) = (true, true, Header.LogBytes + run.Entries.Length);
+        var tail = this[group].Tail;
+        foreach (var entry in entries.TakeLast(GroupCut.TailLength)) tail.Insert(0, GroupCut.HashOf(entry));
+        while (tail.Count > GroupCut.TailLength) tail.RemoveAt(GroupCut.TailLength);
+        if (entries.Any(entry => entry.Kind != EntryKind.NoOp))
+            (HasChanges, Header.IsBehind, Header.LogBytes) = (true, true, Header.LogBytes + run.Entries.Length);
+        else if (run.LastIndex - this[group].PointIndex >= MaxIdleEntries) IsAwaited = true;
     }
 
     public void AddBases(Func<BaseSet, ArchivedGroup, ArchivedBase?> find)

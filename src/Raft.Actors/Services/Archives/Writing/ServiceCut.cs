@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
@@ -17,11 +18,16 @@ internal sealed record ServiceCut(IReadOnlyList<GroupCut> Groups, TimeSpan Began
 /// <summary>A group, and the answer of its leader.</summary>
 internal sealed record GroupCut(IArchivedGroup Group, CommitPosition Leader)
 {
+    /// <summary>The number of entries whose contents tell two logs apart.</summary>
+    public const int TailLength = 4;
+
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
     public string Id => Group.Id.Value;
 
     public LogPoint Last => Leader.Last!.Value;
+
+    public static ulong HashOf(LogEntry entry) => XxHash3.HashToUInt64(entry.Command.Span);
 
     public ArchivedGroup Identity() => new()
     {
@@ -29,6 +35,19 @@ internal sealed record GroupCut(IArchivedGroup Group, CommitPosition Leader)
         Cluster = Leader.Cluster.Value,
         Voters = { Leader.Voters.Select(RaftCodec.ToProto) },
     };
+
+    /// <summary>Returns the hashes of an entry and of those before it, as far as a voter has them.</summary>
+    public async Task<List<ulong>> ReadTailAsync(long last, CancellationToken stop)
+    {
+        List<ulong> tail = [];
+        for (var index = last; index > 0 && tail.Count < TailLength; index--)
+        {
+            if ((await ReadAsync(index - 1, index, stop).ConfigureAwait(false)).Entries is not [var entry]) break;
+            tail.Add(HashOf(entry));
+        }
+
+        return tail;
+    }
 
     /// <summary>Reads committed entries from the leader, or from another voter if the leader has dropped them.</summary>
     /// <exception cref="Groups.RaftGroupException">The leader does not answer.</exception>

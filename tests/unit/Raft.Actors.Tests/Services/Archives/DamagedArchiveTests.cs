@@ -1,0 +1,75 @@
+using System.Globalization;
+using Raft.Actors.Archives.Layout;
+using Xunit;
+
+namespace Raft.Actors.Tests.Archives;
+
+public sealed class DamagedArchiveTests
+{
+    private readonly FakeStorage _storage = new();
+
+    [Theory]
+    [InlineData("header")]
+    [InlineData("state")]
+    [InlineData("length")]
+    public async Task A_restore_replaces_damaged_bases_by_an_earlier_one_and_says_so(string part)
+    {
+        new FakeService(_storage, "a") { Options = { Every = TimeSpan.FromSeconds(1) } }.Start().Write("b").Write("c");
+        var damaged = _storage.NamesIn(ObjectNames.Bases(1))[^2..];
+        foreach (var name in damaged) Damage(name, part);
+
+        var restored = await _storage.RestoreAsync();
+
+        Assert.StartsWith("abc\n", restored, StringComparison.Ordinal);
+        Assert.All(damaged, name => Assert.Contains(name, restored, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_damaged_base_after_a_gap_names_the_newest_time_that_works()
+    {
+        var service = new FakeService(_storage, "a").Start().Write("b");
+        service.Dropped = 3;
+        service.Write("cd");
+
+        Damage(_storage.NamesIn(ObjectNames.Bases(1))[^1], "state");
+
+        Assert.Equal("ab", await RestoreAsAdvisedAsync());
+    }
+
+    [Theory]
+    [InlineData("header")]
+    [InlineData("state")]
+    public async Task A_damaged_segment_names_the_newest_time_that_works(string part)
+    {
+        var service = new FakeService(_storage, "a").Start().Write("b").Write("c");
+        var name = _storage.NamesIn(ObjectNames.Log(1))[0];
+        service.Write("d").Write("e");
+
+        Damage(name, part);
+
+        Assert.Equal("ab", await RestoreAsAdvisedAsync());
+    }
+
+    [Fact]
+    public async Task A_restore_with_an_old_key_names_the_history_that_it_opens()
+    {
+        new FakeService(_storage, "a") { Options = { Key = "old" } }.Start().Kill();
+        new FakeService(_storage, "ab") { Options = { Key = "new" } }.Start();
+
+        Assert.Contains("--history 1", await _storage.RefusalAsync("old"), StringComparison.Ordinal);
+        Assert.Equal("a", await _storage.RestoreAsync(history: 1, key: "old"));
+        Assert.Equal("ab", await _storage.RestoreAsync(key: "new"));
+    }
+
+    private void Damage(string name, string part)
+    {
+        if (part == "length") _storage.Objects[name] = _storage.Objects[name][..^1];
+        else _storage.Objects[name][part == "header" ? 0 : ^1] ^= 1;
+    }
+
+    private async Task<string> RestoreAsAdvisedAsync()
+    {
+        var advised = (await _storage.RefusalAsync()).Split("--at ")[^1].Trim('"', '.');
+        return await _storage.RestoreAsync(at: DateTimeOffset.Parse(advised, CultureInfo.InvariantCulture));
+    }
+}

@@ -1,0 +1,88 @@
+using System.Text;
+using Raft.Actors.Archives;
+using Raft.Actors.Archives.Layout;
+using Raft.Actors.Archives.Reading;
+using Raft.Actors.Backups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Tests.Archives;
+
+/// <summary>A store in memory, and the virtual clock of its services. All work happens in <see cref="Run"/>.</summary>
+internal sealed class FakeStorage : IBackupStore
+{
+    private readonly PriorityQueue<TaskCompletionSource, (TimeSpan At, int Order)> _timers = new();
+    private int _numbers;
+
+    public string Address => "the store";
+
+    public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The start of the names that can't be written; null for none.</summary>
+    public string? Refused { get; set; }
+
+    public TimeSpan Now { get; private set; }
+
+    public int NextNumber() => ++_numbers;
+
+    public Bucket BucketOf(string? key = null) => new(this, key, PauseAsync);
+
+    public string[] NamesIn(string folder) => [.. Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
+
+    public Task PauseAsync(TimeSpan time, CancellationToken stop)
+    {
+        var timer = new TaskCompletionSource();
+        _timers.Enqueue(timer, (Now + time, NextNumber()));
+        return timer.Task.WaitAsync(stop);
+    }
+
+    public void Run(int seconds = 5)
+    {
+        // With xUnit's context, continuations would go to the thread pool.
+        var (end, context) = (Now + TimeSpan.FromSeconds(seconds), SynchronizationContext.Current);
+        SynchronizationContext.SetSynchronizationContext(null);
+        while (_timers.TryPeek(out _, out var due) && due.At <= end)
+        {
+            Now = due.At;
+            _timers.Dequeue().SetResult();
+        }
+
+        Now = end;
+        SynchronizationContext.SetSynchronizationContext(context);
+    }
+
+    /// <summary>Returns the state of a <see cref="FakeService"/>, and a line for each warning.</summary>
+    public async Task<string> RestoreAsync(int? history = null, DateTimeOffset? at = null, string? key = null)
+    {
+        var plan = await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default);
+        var (group, state) = ((await plan.ReadGroupsAsync(default))[0].Journal.Group, default(string));
+        while (state is null) state = await plan.TryReadBaseAsync(group, ReadAsync, default);
+        await foreach (var (_, entries) in plan.ReadLogAsync(default)) state += FakeService.StateOf(entries);
+        return string.Join('\n', plan.Warnings.Prepend(state));
+
+        static async Task<string> ReadAsync(SnapshotBytes header, Stream content)
+        {
+            using var bytes = new MemoryStream();
+            await RaftBackup.ReadBytesAsync(content, header, part => bytes.WriteAsync(part).AsTask(), default);
+            return Encoding.ASCII.GetString(bytes.ToArray());
+        }
+    }
+
+    public async Task<string> RefusalAsync(string? key = null) =>
+        (await Xunit.Assert.ThrowsAsync<InvalidDataException>(() => RestoreAsync(key: key))).Message;
+
+    public async Task<bool> CreateAsync(string name, Stream content, long length, CancellationToken cancellationToken)
+    {
+        if (Refused is not null && name.StartsWith(Refused, StringComparison.Ordinal)) throw new IOException("It is full.");
+        var bytes = new byte[length];
+        await content.ReadExactlyAsync(bytes, cancellationToken);
+        return Objects.TryAdd(name, bytes);
+    }
+
+    public Task<Stream?> OpenAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult<Stream?>(Objects.TryGetValue(name, out var bytes) ? new MemoryStream(bytes) : null);
+
+    public IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken) =>
+        Array.ConvertAll(NamesIn(folder), name => new BackupObject(name, Objects[name].Length)).ToAsyncEnumerable();
+
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Objects.Remove(name));
+}
