@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using Bank.Tests.Backups;
 using Bank.Tests.Deploys;
 using Bank.Tests.Placement;
 using Microsoft.AspNetCore.Builder;
@@ -29,6 +30,7 @@ internal static class DefectiveService
         var builder = WebApplication.CreateSlimBuilder(args);
         await (args.Contains(DeployedService.Release) ? DeployedService.RunAsync(builder)
             : args.Contains(PlacedBank.Arguments[0]) ? PlacedBank.RunAsync(builder)
+            : args.Contains(ArchivedBank.Arguments[0]) ? ArchivedBank.RunAsync(builder)
             : RunAsync(builder));
     }
 
