@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Benchmarks.Archives;
+using Raft.Benchmarks.Calls;
 using Raft.Benchmarks.Counters;
 using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
@@ -29,6 +30,9 @@ command.Add(HttpCommand.Create());
 command.Add(RestartCommand.Create());
 command.Add(OrleansCommand.Create());
 command.Add(CounterNodeCommand.Create());
+command.Add(CallsCommands.Calls());
+command.Add(CallsCommands.Transactions());
+command.Add(CallsNode.Create());
 command.Add(GroupsCommand.Create());
 command.Add(GroupsNode.Create());
 command.Add(PlacementCommand.Create());

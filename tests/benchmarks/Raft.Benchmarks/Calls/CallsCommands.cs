@@ -1,0 +1,88 @@
+using System.CommandLine;
+using Raft.Benchmarks.Method;
+using Raft.Benchmarks.Network;
+using Raft.Benchmarks.Processes;
+using Raft.Host.Commands.Shared;
+
+namespace Raft.Benchmarks.Calls;
+
+/// <summary><c>calls</c> and <c>transactions</c>: actors that are read, call each other, and change together.</summary>
+internal static class CallsCommands
+{
+    private const int Rounds = 3;
+
+    public static Command Calls()
+    {
+        var (workloads, callers) = (Workloads(), Callers());
+        var roundTrip = NumberOption.Create(
+            "--round-trip", "Milliseconds added to each round trip, in a new network namespace; needs root and ip.", 0, 0, 20);
+        var alone = new Option<bool>("--alone") { Description = "Leave out Orleans." };
+        var command = new Command(
+            "calls",
+            "Queries, calls between actors and SmallBank on three processes of the README's program, and on three silos of "
+            + "Orleans with PostgreSQL, which must be installed. All data is in the temporary folder, which must be on a disk.")
+        {
+            workloads, callers, roundTrip, alone, NetworkNamespace.Entered,
+        };
+        return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 50, Path.GetTempPath(), Rounds);
+
+        async Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token)
+        {
+            var delay = TimeSpan.FromMilliseconds(parsed.GetValue(roundTrip)) / 2;
+            if (delay > TimeSpan.Zero && !parsed.GetValue(NetworkNamespace.Entered))
+            {
+                // The new process creates the folder again.
+                Directory.Delete(options.Data);
+                await NetworkNamespace.RunAgainInsideAsync(token);
+                return;
+            }
+
+            if (delay > TimeSpan.Zero) await NetworkNamespace.DelayLoopbackAsync(delay);
+            var chosen = parsed.GetValue(workloads)!;
+            string[] systems = parsed.GetValue(alone) ? [ActorService.Name] : [GrainService.Name, ActorService.Name];
+            await Comparison(options, [.. chosen.SelectMany(workload => Load.Of(workload.Name, parsed.GetValue(callers)!))])
+                .RunAsync([.. systems.Select(system => CallsCluster.Of(system, ServiceHost.Count, chosen))], token);
+        }
+    }
+
+    public static Command Transactions()
+    {
+        var callers = Callers();
+        var command = new Command(
+            "transactions", "Transactions on different actors under one affinity key against plain commands, on one node.")
+        {
+            callers,
+        };
+        return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 15, Path.GetTempPath(), Rounds);
+
+        Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token) =>
+            Comparison(options, Load.Of("one key", parsed.GetValue(callers)!))
+                .RunAsync([.. CallWorkload.OfOneNode.Select(one => CallsCluster.Of(one.Name, nodes: 1, one))], token);
+    }
+
+    private static ClusterComparison<CallsCluster> Comparison(ComparisonOptions options, Load[] loads) => new(options, loads)
+    {
+        AtTheEnd = async (clusters, report, token) =>
+        {
+            foreach (var cluster in clusters) await cluster.CheckMoneyAsync(report, token);
+        },
+    };
+
+    private static Option<int[]> Callers() =>
+        NumbersOption.Create("--callers", "Numbers of callers", max: SmallBank.Customers / 2, 1, 16, 128);
+
+    private static Option<CallWorkload[]> Workloads() => new("--workloads")
+    {
+        Description = "The workloads, separated by commas.",
+        DefaultValueFactory = _ => CallWorkload.OfCluster,
+        CustomParser = result =>
+        {
+            var names = result.Tokens.SelectMany(token => token.Value.Split(',')).ToHashSet();
+            var all = CallWorkload.OfCluster;
+            var chosen = Array.FindAll(all, workload => names.Contains(workload.Name));
+            if (chosen.Length < names.Count)
+                result.AddError($"--workloads must be some of {string.Join(',', all.Select(w => w.Name))}.");
+            return chosen;
+        },
+    };
+}

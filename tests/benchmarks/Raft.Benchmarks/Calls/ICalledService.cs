@@ -1,0 +1,25 @@
+namespace Raft.Benchmarks.Calls;
+
+/// <summary>The methods of <see cref="Typed.ITally"/> and <see cref="Typed.IBankCustomer"/>, in either system.</summary>
+internal interface ICalledService
+{
+    Task AddAsync(string name);
+
+    Task AddAfterAsync(string name, string next, string? last);
+
+    Task ReadAsync(string name);
+
+    Task ReadStaleAsync(string name);
+
+    Task SumAsync(string name, int number);
+
+    Task<long> BalanceAsync(string name);
+
+    Task DepositAsync(string name, long checking, long savings);
+
+    Task<long> WriteCheckAsync(string name, long amount);
+
+    Task SendPaymentAsync(string name, string to, long amount);
+
+    Task AmalgamateAsync(string name, string to);
+}
