@@ -6,6 +6,8 @@ using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Backups;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
@@ -29,17 +31,16 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     private ArchiveFaults _faults = null!;
     private ArchiveChecks _checks = null!;
     private WorkloadRule _open = null!;
+    private SplittingService? _splits;
     private int _archiversPerProcess;
     private int _payments;
-
-    /// <summary>A group notes open commands only after it has raised its format.</summary>
-    private bool _notesCommands;
 
     /// <inheritdoc/>
     public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _first._checks.Rules, _first._open];
 
     /// <inheritdoc/>
     public override string? Unfinished => Group.World.Callers.Any(caller => caller.IsWaiting) ? "a client still waits"
+        : _first._splits is { IsFinished: false } ? "a split or a call is under way"
         : _first._checks.Points is [.., var newest] && newest.Parts[Group.Number].HasAllCommands ? null
         : "no point of the archive has all commands";
 
@@ -51,6 +52,7 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         if (_first != this) return;
 
         var (world, random) = (group.World, group.Random("archive"));
+        if (Catalog.Groups < world.Groups.Count) _splits = new SplittingService(world, ProcessOf);
         _options = new RaftBackupOptions
         {
             Every = TimeSpan.FromSeconds(random.Next(1, 5)),
@@ -70,25 +72,38 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     public override Request NextRequest(int client, Random random)
     {
         var (number, from, to, kind) = (++_first._payments, random.Next(Payers), $"{random.Next(Payees)}", random.Next(10));
-        if (kind < 1) return RequestOf(ActorCall.To<Payee, int>(to, new CountPayments()));
-        if (kind < 5) return RequestOf(ActorCall.To<Payer>($"{from}", new Send(number, to)));
+        Request Of(ActorCall command) => _first._splits?.Pass(CallOf(command), Catalog.NewCommand()) ?? RequestOf(command);
+        if (kind < 1 && _first._splits is null) return RequestOf(ActorCall.To<Payee, int>(to, new CountPayments()));
+        if (kind < 5) return Of(ActorCall.To<Payer>($"{from}", new Send(number, to)));
 
         var via = from < Payers - 1 && random.Next(2) == 0 ? $"{random.Next(from + 1, Payers)}" : null;
         var work = TimeSpan.FromMilliseconds(random.Next(1, random.Next(10) == 0 ? 1500 : 100));
         var call = ActorCall.To<Payer>($"{from}", new Pay(number, to, via, work));
-        var message = CallOf(call);
-        if (Group.World.Groups[Catalog.GroupOf(message.Kind, message.Name)].Workload is ArchiveWorkload { _notesCommands: true })
-            _first._awaited.Add((number, $"{from}", message.Message));
-        return RequestOf(call);
+        _first._awaited.Add((number, $"{from}", CallOf(call).Message));
+        return Of(call);
     }
 
     /// <inheritdoc/>
-    public override void OnFaultsEnded() => _first._faults.AreOver = true;
+    public override void OnFaultsEnded()
+    {
+        _first._faults.AreOver = true;
+        _first._splits?.Growth.HaveFaultsEnded = true;
+    }
+
+    /// <inheritdoc/>
+    public override NamedActors ActorsOf(HostProcess process) => _splits is null
+        ? base.ActorsOf(process)
+        : base.ActorsOf(process) with { MaxGroups = Group.World.Groups.Count, SplitAtBytes = 0, SplitAfter = TimeSpan.Zero };
+
+    /// <inheritdoc/>
+    public override IActorGroups GroupsOf(ActorProcess process) =>
+        _splits is null ? base.GroupsOf(process) : new PlacedActorGroups(process.Actors, process, _splits.Growth.NewSet(process));
 
     /// <inheritdoc/>
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (_first != this) return base.Verify(history);
+        if (_splits?.Growth.Failure is { } failure) throw new InvalidOperationException(failure.ToString(), failure);
         _checks.Examine(rereads: true);
         var final = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>();
         foreach (var point in _checks.Points) CheckOpenCommands(point, final);
@@ -96,8 +111,7 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     }
 
     /// <inheritdoc/>
-    protected override void OnCommitted(CommandContext context, ActorStateMachine machine) =>
-        _notesCommands = machine.Store.Format >= Formats.Rows;
+    protected override int FirstGroupsOf(SimulatedWorld world) => world.Random("splits").Chance(0.3) ? 1 : world.Groups.Count;
 
     /// <inheritdoc/>
     protected override void Start(ActorProcess process)
@@ -121,10 +135,13 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     private void CheckOpenCommands(RestoredPoint point, IReadOnlyDictionary<string, Ledger> final)
     {
         ActorStateMachine[] machines = [.. point.Parts.Select(part => MachineOf(part.ToMachine()))];
+
+        // An actor that is moving has its state in no group.
+        if (_splits is not null && !new SlotCensus(Catalog.Groups, [.. machines.Select(one => one.Slots)]).IsWhole) return;
         var states = new ActorStates(Catalog, machines);
         var payers = states.Of<Payer, Ledger>();
         var taken = states.Of<Payee, Ledger>().Values.SelectMany(ledger => ledger.Payments).ToHashSet();
-        var open = machines.SelectMany(machine => machine.Store.Calls.Open.All)
+        var open = machines.SelectMany(machine => machine.Store.Calls.Open.All).Where(one => !one.Command.IsEmpty)
             .Select(one => ActorCommand.Parser.ParseFrom(one.Command).Call.Message).ToHashSet();
         foreach (var (number, payer, message) in _awaited.Where(payment => taken.Contains(payment.Number)))
         {

@@ -25,7 +25,7 @@ internal static class SimulationArrows
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers", "News"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking", "News"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "News"]),
-        ("Archiving", ["Engine", "Network", "Workloads", "Clusters", "Handlers", "Backups"]),
+        ("Archiving", ["Engine", "Network", "Workloads", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Connecting", ["Engine", "Network", "Clusters"]),
         ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Shelving", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
