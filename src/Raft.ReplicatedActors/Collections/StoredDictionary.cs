@@ -53,7 +53,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         set
         {
             if (Load(key) is { } former) _elements.Set(SortKeyOf(key), Element<TValue>.Of(value, former.Name, former));
-            else Insert(key, Element<TValue>.Of(value, OrderedType.TextOf(key)!));
+            else Insert(key, Element<TValue>.Of(value, NameOf(key)));
         }
     }
 
@@ -68,7 +68,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     public bool TryAdd(TKey key, TValue value)
     {
         if (ContainsKey(key)) return false;
-        Insert(key, Element<TValue>.Of(value, OrderedType.TextOf(key)!));
+        Insert(key, Element<TValue>.Of(value, NameOf(key)));
         return true;
     }
 
@@ -149,6 +149,16 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
 
     private static string SortKeyOf(TKey key) =>
         key is string text ? SortKeys.OfAnyLength(text) : KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
+
+    /// <summary>Spells a key as an ordinary dictionary does, which finds the unknown members of a value by that name.</summary>
+    private static string NameOf(TKey key)
+    {
+        var isPlain = key is string or int or long or Guid
+            || (key is double or float && !double.IsFinite(Convert.ToDouble(key, CultureInfo.InvariantCulture)));
+        return isPlain
+            ? OrderedType.TextOf(key)!
+            : JsonSerializer.SerializeToElement(new Dictionary<TKey, int> { [key] = 0 }).EnumerateObject().First().Name;
+    }
 
     /// <summary>By default, a date would be read in the time zone of the node.</summary>
     private static TKey Parse(string name) => typeof(TKey) == typeof(DateTime)

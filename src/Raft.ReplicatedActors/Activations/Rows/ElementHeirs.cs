@@ -55,10 +55,10 @@ internal sealed class ElementHeirs(StateCodec codec)
     /// <param name="changes">What the command leaves.</param>
     /// <param name="before">The former state.</param>
     /// <param name="after">The new state.</param>
-    public void Complete(RowChanges changes, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
+    public void Complete(RowChanges changes, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
         if (_new.Count == 0 || _legacies.Count == 0) return;
-        var (former, now) = (HandlesIn(before), HandlesIn(after));
+        var (former, now, origins) = (HandlesIn(before.Span), HandlesIn(after.Span), new CollectionOrigins(before, after));
         var (keys, moved) = (changes.Rows.Select(row => row.Key).ToHashSet(), changes.Rows.Select(row => row.Value).ToHashSet());
         var dropped = _legacies.Values
             .Where(one => one.Row.Key.Length == 0
@@ -77,7 +77,7 @@ internal sealed class ElementHeirs(StateCodec codec)
             foreach (var row in changes.Rows.Where(row => dropped.Count > 0 && _new.Contains(row.Value)))
             {
                 if (marked.GetValueOrDefault((row.Shape, markOf(row, row.Value.Memory, now))) is not [_, ..] same) continue;
-                var legacy = same.Find(one => IdOf(one.Row) == IdOf(row)) ?? same[0];
+                if (same.Find(one => origins.Had(IdOf(row), one.Row)) is not { } legacy) continue;
                 row.Value = UnsafeByteOperations.UnsafeWrap(legacy.Members.AddTo(row.Value.ToByteArray(), dropped[legacy]));
                 same.Remove(legacy);
                 dropped.Remove(legacy);

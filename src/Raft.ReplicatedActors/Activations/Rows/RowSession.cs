@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.IO.Hashing;
 using System.Text;
+using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
@@ -79,8 +80,12 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     public object? Adopt<T>(T element, ElementRow row, int? index)
     {
+        // A collection within an element becomes a part of its row, also in a member that this build lacks.
+        if (actor?.Rows?.Bytes <= InlinedRows.MaxBytes && HandlesIn(row) is [_, ..] own)
+            row.Value = UnsafeByteOperations.UnsafeWrap(CollectionHandle.Replace(row.Value.Span, own.Select(Inlined)));
         _codec.ReadState<T>(row.Value.Memory, out var unknown);
-        if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
+        if (unknown is not UnknownMembers members) return unknown;
+        UnknownNames?.UnionWith(members.Names);
         (_heirs ??= new ElementHeirs(_codec)).OnRead(row, ShapeOf<T>().Id, element, unknown, index);
         return unknown;
     }
@@ -138,7 +143,11 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             _changes.Rows.From("").Where(row => ids.Contains(row.Key[..CollectionHandle.IdLength])).Select(row => row.Value));
         if (actor is { Rows: not null } former && _readers?.Values.Any(one => one is not null) == true)
             ReadReplaced(changes, former);
-        if (actor is { } before) _heirs?.Complete(changes, before.State.Span, state.Span);
+        if (actor is { } before) _heirs?.Complete(changes, before.State, state);
+        if (changes.Rows.Any(row => CollectionHandle.MayBeIn(row.Value.Span) && HandlesIn(row).Count > 0))
+            throw new ActorDefinitionException(
+                $"An element of {kind.Name} has a large stored collection in a member that this build lacks, and can't become a "
+                + "row; the state is unchanged. Add the member again, and clear it first.");
         if (changes.Rows.Count > MaxRows)
             throw new ActorDefinitionException(
                 $"{kind.Name} would change {changes.Rows.Count} elements, and one command can change {MaxRows}; its state is "
@@ -196,6 +205,21 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         }
 
         bool Has(KeyRange keys) => _stamps.ContainsKey(keys.First[..CollectionHandle.IdLength]);
+    }
+
+    private List<(Range, CollectionHandle)> HandlesIn(ElementRow row) => CollectionHandle.In(row.Value.Span, _stamps.ContainsKey);
+
+    private (Range, Action<Utf8JsonWriter>) Inlined((Range Place, CollectionHandle Handle) found) =>
+        (found.Place, json => found.Handle.Write(json, RowsIn(KeyRange.WithPrefix(found.Handle.Id))));
+
+    private IEnumerable<ElementRow> RowsIn(KeyRange range)
+    {
+        while (!range.IsEmpty)
+        {
+            var page = Read(range, Elements<object>.MaxPageRows);
+            foreach (var row in page.Rows) yield return row;
+            range = range with { First = page.Keys.End! };
+        }
     }
 
     private bool IsOver() => scheduler.IsStopped || job is { IsEnded: true };

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Collections;
@@ -70,6 +71,64 @@ public sealed class CollectionDeployTests
 
         var signers = rows.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines.Select(line => line.By));
         Assert.Equal("""["bob",null,"ann"]""", signers);
+    }
+
+    [Fact]
+    public void Members_that_a_build_lacks_outlast_a_copy_through_JSON()
+    {
+        var things = new Things<Rows<SignedLine>>();
+        things.Change("a", state => state.Lines.Add(new("one", "ann")));
+        var older = things.Deploy<Rows<Line>>();
+
+        older.Change("a", state => state.Lines = JsonSerializer.SerializeToElement(state.Lines).Deserialize<StoredList<Line>>()!);
+
+        Assert.Equal("\"ann\"", older.Deploy<Rows<SignedLine>>().Read("a", state => state.Lines[0].By));
+    }
+
+    [Fact]
+    public void A_collection_in_a_member_that_a_build_lacks_outlasts_the_change_of_its_element_to_a_row()
+    {
+        var things = new Things<Plain<Rows<Line>>>();
+        things.Change("a", state => state.Lines.Add(new() { Lines = [new("one")] }));
+        var rows = things.Deploy<Rows<OnlyCounts>>();
+
+        rows.Change("a", state => state.Counts["x"] = 1);
+
+        Assert.Equal("\"one\"", rows.Deploy<Plain<Rows<Line>>>().Read("a", state => state.Lines[0].Lines[0].Text));
+    }
+
+    [Fact]
+    public void A_stored_dictionary_spells_its_keys_as_an_ordinary_one_does()
+    {
+        static void Check<TKey>(TKey key)
+            where TKey : IParsable<TKey>
+        {
+            var stored = new StoredDictionary<TKey, int> { [key] = 1 };
+            static string NameIn(object all) => JsonSerializer.SerializeToElement(all).EnumerateObject().Single().Name;
+            Assert.Equal((key, NameIn(stored.ToDictionary())), (stored.Keys.Single(), NameIn(stored)));
+        }
+
+        Check(DateTime.UnixEpoch);
+        Check(DateTimeOffset.UnixEpoch.AddTicks(10));
+        Check(new TimeOnly(1, 2));
+        Check(TimeSpan.FromDays(-1.5));
+        Check(DateOnly.MaxValue);
+        Check(Guid.AllBitsSet);
+        Check(1.50m);
+        Check(1e-30);
+        Check(true);
+    }
+
+    [Fact]
+    public void Members_that_a_build_lacks_do_not_pass_to_a_new_element_of_another_collection()
+    {
+        var things = new Things<Plain<Rows<SignedLine>>>();
+        things.Change("a", state => state.Lines = [new() { Lines = [new("one", "ann")] }, new()]);
+        var older = things.Deploy<Plain<Rows<Line>>>();
+
+        older.Change("a", state => (state.Lines[0].Lines, state.Lines[1].Lines) = ([], [new("one")]));
+
+        Assert.Equal("null", older.Deploy<Plain<Rows<SignedLine>>>().Read("a", state => state.Lines[1].Lines[0].By));
     }
 
     [Fact]

@@ -1,0 +1,43 @@
+using System.Text.Json;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Rows;
+
+/// <summary>Finds what was in the place of each stored collection before a command, even if that has replaced it.</summary>
+internal sealed class CollectionOrigins
+{
+    private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+
+    /// <summary>The id of a collection, with the id of the former one or the text of each element of an ordinary one.</summary>
+    private readonly HashSet<(string Id, string Former)> _pairs = [];
+
+    public CollectionOrigins(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
+    {
+        using var former = JsonDocument.Parse(before, AnyDepth);
+        using var now = JsonDocument.Parse(after, AnyDepth);
+        Compare(former.RootElement, now.RootElement);
+    }
+
+    /// <summary>Whether an element was in a collection, or in one whose place that has taken.</summary>
+    public bool Had(string id, ElementRow element) => element.Key.StartsWith(id, StringComparison.Ordinal)
+        || _pairs.Contains((id, element.Key.Length > 0 ? element.Key[..id.Length] : element.Value.ToStringUtf8()));
+
+    private static string? IdOf(JsonElement value) =>
+        value.ValueKind == JsonValueKind.String ? CollectionHandle.Parse(value.GetString()!)?.Id : null;
+
+    private static IEnumerable<(string Place, JsonElement Value)> PartsOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Array => value.EnumerateArray().Select((item, index) => ($"{index}", item)),
+        JsonValueKind.Object => value.EnumerateObject().Select(member => (member.Name, member.Value)),
+        _ => [],
+    };
+
+    private void Compare(JsonElement former, JsonElement now)
+    {
+        foreach (var (then, part) in PartsOf(former).Join(PartsOf(now), one => one.Place, one => one.Place, ValueTuple.Create))
+            Compare(then.Value, part.Value);
+        if (IdOf(now) is not { } id) return;
+        if (IdOf(former) is { } replaced) _pairs.Add((id, replaced));
+        _pairs.UnionWith(PartsOf(former).Select(element => (id, element.Value.GetRawText())));
+    }
+}
