@@ -42,6 +42,8 @@ internal sealed class IndexCode(Shape shape)
 
     /// <summary>Whether the code calls .NET, which may call back into any object that it gets.</summary>
     private bool _callsOut;
+    private bool _fillsCollections;
+    private StaticValues? _statics;
 
     /// <summary>Whether the code runs only to create a state, where it may use the date.</summary>
     private bool _isCreating;
@@ -54,7 +56,12 @@ internal sealed class IndexCode(Shape shape)
     /// </summary>
     public bool MayVary { get; private set; }
 
-    public string Id => Base64Url.EncodeToString(_hash.GetCurrentHash())[..IndexEntries.IdLength];
+    /// <summary>Adds the values of the static fields that the member reads, and returns the hash as a text.</summary>
+    public string Complete()
+    {
+        if (_statics?.Describe() is [_, ..] values) Add(values);
+        return Base64Url.EncodeToString(_hash.GetCurrentHash())[..IndexEntries.IdLength];
+    }
 
     /// <summary>Returns a number that changes with the shape of a state, and with the code of its migrations.</summary>
     public static ulong DefinitionOf(StateVersions states)
@@ -75,7 +82,7 @@ internal sealed class IndexCode(Shape shape)
         AddOpen();
         if (_read.FirstOrDefault(field => _shared.Contains(field.DeclaringType!) && IsSetting(field)) is { } setting)
             Outside ??= $"{setting.DeclaringType!.Name}.{Fields.NameOf(setting)}";
-        _isCreating = true;
+        (_statics, _isCreating) = (new StaticValues([.. _read], _fillsCollections), true);
         for (var at = 0; at < _types.Count; AddOpen()) AddCallbacks(_types[at++]);
         foreach (var migration in migrations) Refer(migration);
         for (AddOpen(); _read.TryDequeue(out var field); AddOpen()) AddInitializers(field);
@@ -122,6 +129,7 @@ internal sealed class IndexCode(Shape shape)
         {
             var name = $"{owner?.Name}.{member.Name}";
             _callsOut |= !_isCreating && member is MethodInfo;
+            _fillsCollections |= member.Name is "Add" or "TryAdd" or "GetOrAdd" or "AddOrUpdate" or "set_Item";
             MayVary |= Varying.Contains(name);
             if (!_isCreating && Varying.Contains(name)) Outside ??= name.Replace("get_", "", StringComparison.Ordinal);
             Add($"{name} {(member as MethodBase)?.GetParameters().Length}");

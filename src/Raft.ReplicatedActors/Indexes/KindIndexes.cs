@@ -15,17 +15,15 @@ internal sealed class KindIndexes
     public KindIndexes(string kind, Type state, StateVersions states)
     {
         _kind = kind;
-        _all =
-        [
-            .. IndexedAttribute.In(state).Values.Select(one => new StateIndex(kind, one.Member, one.Mark.Version, states))
-                .OrderBy(index => index.Id, StringComparer.Ordinal),
-        ];
+        _all = [.. IndexedAttribute.In(state).Values.Select(one => new StateIndex(kind, one.Member, one.Mark.Version, states))];
         if (_all.Length > MaxIndexes)
             throw new ActorDefinitionException($"{kind} has {_all.Length} indexes, and can have {MaxIndexes}.");
     }
 
     /// <summary>Ordered by their ids, as their entries are.</summary>
-    public IReadOnlyList<StateIndex> All => _all;
+    public IReadOnlyList<StateIndex> All => Ordered;
+
+    private StateIndex[] Ordered => field ??= [.. _all.OrderBy(index => index.Id, StringComparer.Ordinal)];
 
     public StateIndex? Find(string name) => Array.Find(_all, index => index.Name == name);
 
@@ -42,6 +40,6 @@ internal sealed class KindIndexes
     /// <inheritdoc cref="StateIndex.AddEntries"/>
     public void AddEntries(object? state, ICollection<string> entries)
     {
-        foreach (var index in _all) index.AddEntries(state, entries);
+        foreach (var index in Ordered) index.AddEntries(state, entries);
     }
 }

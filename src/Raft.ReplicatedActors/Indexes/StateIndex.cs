@@ -20,6 +20,9 @@ internal sealed class StateIndex
     private readonly Func<object, object?> _get;
     private readonly OrderedType[] _parts;
 
+    /// <summary>The program may not have read its settings yet when its actors are added.</summary>
+    private readonly Lazy<string> _id;
+
     /// <exception cref="ActorDefinitionException">The member can't be an index.</exception>
     public StateIndex(string kind, MemberInfo member, int version, StateVersions states)
     {
@@ -39,7 +42,7 @@ internal sealed class StateIndex
         code.Add($"{Title} {version} {states.Current.Version} {HasElements} {string.Join(' ', _parts.Select(one => one.Order))}");
         code.Add(source, states.Migrations.Select(migration => migration.Method));
         MayVary = code.MayVary;
-        Id = code.Outside is not { } outside ? code.Id : throw Unfit(
+        _id = code.Outside is not { } outside ? new Lazy<string>(code.Complete) : throw Unfit(
             $"it depends on {outside}, which can change while the stored state does not. Index what is stored, and compare in "
             + "the search");
 
@@ -54,7 +57,7 @@ internal sealed class StateIndex
     public string Title { get; }
 
     /// <summary>Differs between two builds unless they compute the same entries.</summary>
-    public string Id { get; }
+    public string Id => _id.Value;
 
     /// <summary>Whether it has each element of a collection.</summary>
     public bool HasElements { get; }

@@ -95,6 +95,19 @@ public sealed class IndexDeployTests
     }
 
     [Fact]
+    public void Another_value_of_a_static_setting_makes_another_index()
+    {
+        string IdWith(int vip)
+        {
+            Vips.Sizes[0] = vip;
+            var catalog = _first.Deploy<Vips>().Bank.Catalog;
+            return catalog.Shapes.IndexesOf(catalog.Find("Thing")!).All.Single().Id;
+        }
+
+        Assert.Equal((true, false), (IdWith(1) == IdWith(1), IdWith(1) == IdWith(2)));
+    }
+
+    [Fact]
     public void An_index_that_reads_shared_options_is_refused() =>
         Fails.With<ActorDefinitionException>("depends on Rates.Tax", () => _first.Deploy<Taxed>());
 
@@ -280,4 +293,11 @@ public sealed class IndexDeployTests
 
     [StateVersion(2)]
     internal sealed record Migrated([Indexed] int Tenths = 0);
+
+    private sealed record Vips(int Size)
+    {
+        public static readonly List<int> Sizes = [0];
+
+        [Indexed] public bool IsVip => Sizes.Contains(Size);
+    }
 }
