@@ -8,6 +8,9 @@ internal interface IPendingQuery
     /// <summary>The cluster of the node that answers, whose id tells how often the group was recovered.</summary>
     ClusterId Cluster => default;
 
+    /// <summary>Whether a majority has shown that the state has all that was committed when the query began.</summary>
+    bool IsLinearizable => false;
+
     /// <summary>Sends the answer, whose bytes must not change.</summary>
     void Answer(ReadOnlyMemory<byte> answer);
 

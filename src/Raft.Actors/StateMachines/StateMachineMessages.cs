@@ -25,6 +25,9 @@ internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Quer
     /// <summary>The term in which a majority confirmed this leader after the queries arrived; null if none did.</summary>
     public Term? ConfirmedIn { get; init; }
 
+    /// <inheritdoc cref="IPendingQuery.IsLinearizable"/>
+    public bool IsLinearizable { get; init; }
+
     /// <summary>The cluster of the node.</summary>
     public ClusterId Cluster { get; init; }
 }

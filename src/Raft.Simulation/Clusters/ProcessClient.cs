@@ -5,7 +5,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Uses the real actor in place of <see cref="RaftClient"/>, whose tasks continue in the thread pool.</summary>
-internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task> when) : IRaftClient, IMetadataClient
+internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task> when)
+    : IRaftClient, IMetadataClient, IReplicaClient
 {
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
@@ -19,15 +20,15 @@ internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task
         ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken) =>
         ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key, Metadata = metadata }, cancellationToken);
 
-    public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+    public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query,
         ReadConsistency consistency = ReadConsistency.Linearizable,
-        CancellationToken cancellationToken = default)
-    {
-        var request = new ClientRequest(RequestKind.Query, query) { Consistency = consistency };
-        var answered = (QueryAnswered)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
-        return new(answered.AppliedIndex, answered.Result);
-    }
+        CancellationToken cancellationToken = default) =>
+        QueryAsync(new ClientRequest(RequestKind.Query, query) { Consistency = consistency }, cancellationToken);
+
+    public Task<Answered<ReadOnlyMemory<byte>>> QueryNearbyAsync(
+        ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+        QueryAsync(new ClientRequest(RequestKind.Query, query) { IsForOwnReplica = true }, cancellationToken);
 
     /// <summary>The actor ends with its process.</summary>
     public void Dispose()
@@ -40,6 +41,12 @@ internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task
     {
         var applied = (CommandApplied)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
         return new(applied.Index, applied.Term, applied.Result);
+    }
+
+    private async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ClientRequest request, CancellationToken cancellationToken)
+    {
+        var answered = (QueryAnswered)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
+        return new(answered.AppliedIndex, answered.Result);
     }
 
     private async Task<ClientReply> SubmitAsync(ClientRequest request, CancellationToken cancellationToken)

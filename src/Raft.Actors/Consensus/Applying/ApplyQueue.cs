@@ -31,6 +31,8 @@ internal sealed class ApplyQueue(int maxEntries, int maxBytes, long maxUnapplied
     /// <summary>The newest committed entry when the state machine began to lag.</summary>
     public LogIndex LagsAt { get; private set; } = LogIndex.Zero;
 
+    public bool IsEmpty => _waiting.Count == 0;
+
     private bool IsFull => _entries >= MaxBatches * maxEntries || _bytes >= MaxBatches * (long)maxBytes;
 
     /// <summary>Adds committed entries, in batches within the limits.</summary>

@@ -114,6 +114,9 @@ internal sealed class StateMachineLink(
     /// </summary>
     public bool IsLagging => _queue.IsLagging;
 
+    /// <summary>Whether a query would wait for more than the few batches that the state machine has.</summary>
+    public bool HasBacklog => !_queue.IsEmpty || _restoring is not null || _reapplying is not null;
+
     /// <summary>
     /// The newest entry that a follower may acknowledge of those up to <paramref name="match"/>. If its state machine lags, it
     /// acknowledges no later entries, so the leader's window stays closed and the follower's memory is bounded. A match that is
@@ -197,13 +200,15 @@ internal sealed class StateMachineLink(
     /// <param name="client">The client.</param>
     /// <param name="queries">Its queries.</param>
     /// <param name="confirmedIn">The term in which a majority confirmed this leader after they arrived; null if none did.</param>
-    public void Answer(IActorRef client, List<Query> queries, Term? confirmedIn = null)
+    /// <param name="isGranted">Whether this follower has reached an index that its leader granted after they arrived.</param>
+    public void Answer(IActorRef client, List<Query> queries, Term? confirmedIn = null, bool isGranted = false)
     {
         Unanswered += queries.Count;
         telemetry.ReadsAccepted(queries.Count);
         Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged || IsLost)
         {
             ConfirmedIn = confirmedIn,
+            IsLinearizable = isGranted || confirmedIn is not null,
             Cluster = Cluster(),
         });
     }

@@ -95,6 +95,9 @@ internal sealed class Replicator(
             Journal = send.Stamp,
         };
         to.Tell(leader.Telemetry.Sending(id, append));
+
+        // A regular heartbeat may wait for those of other groups, so it does not count.
+        if (entries.Count > 0) progress.ToldCommit = LogIndex.Min(state.CommitIndex, entries[^1].Index);
     }
 
     /// <summary>Reads entries that are not in memory, and sends as many as the follower's window allows.</summary>

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Applying;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
@@ -35,15 +36,20 @@ internal sealed class FollowerReader(
     {
         if (!_reads.IsAnswerable(state.CommitIndex)) return;
         foreach (var client in _reads.DrainAnswerable(state.CommitIndex))
-            machine.Answer(client.Key, [.. client]);
+            machine.Answer(client.Key, [.. client], isGranted: true);
     }
 
     /// <summary>The leader or the role has changed; the clients have to retry.</summary>
     public void RefuseReads()
     {
         node.Timers.Cancel(ReadIndexOverdue.Instance);
+        Refuse(_reads.DrainAll());
+    }
+
+    private void Refuse(IEnumerable<(IActorRef Client, Query Query)> reads)
+    {
         var replies = new ReplyBatches(node.Parent, node.Settings.MaxAppendBytes);
-        foreach (var (client, query) in _reads.DrainAll()) replies.Add(client, new NotLeader(query.RequestId));
+        foreach (var (client, query) in reads) replies.Add(client, new NotLeader(query.RequestId));
         replies.Send();
     }
 
@@ -66,6 +72,7 @@ internal sealed class FollowerReader(
     {
         if (granted.ReadId != _reads.ReadId) return;
         node.Timers.Cancel(ReadIndexOverdue.Instance);
+        if (granted.Index > state.CommitIndex || machine.HasBacklog) Refuse(_reads.DrainThoseWithAlternative());
         _reads.OnReadIndex(granted.Index);
         AnswerApplied();
         BeginReadIndex();

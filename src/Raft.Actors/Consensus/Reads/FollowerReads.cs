@@ -37,6 +37,14 @@ internal sealed class FollowerReads(int capacity)
         (_requested, _waiting) = (_waiting, []);
     }
 
+    /// <summary>Removes and returns the queries of the request under way whose clients can ask the leader.</summary>
+    public List<(IActorRef Client, Query Query)> DrainThoseWithAlternative()
+    {
+        var drained = _requested.FindAll(read => read.Query.HasAlternative);
+        _count -= _requested.RemoveAll(read => read.Query.HasAlternative);
+        return drained;
+    }
+
     /// <summary>The leader answered the request under way.</summary>
     public void OnReadIndex(LogIndex index)
     {

@@ -45,6 +45,14 @@ internal sealed class LeaderReads(
 
     public void OnRequestReadIndex(RequestReadIndex request)
     {
+        if (leader.Followers.TryGetValue(request.From, out var follower) && Confirms(request, follower))
+        {
+            if (follower.ToldCommit < state.CommitIndex) heartbeats.SendHeartbeat(request.From, follower);
+            follower.ToldCommit = state.CommitIndex;
+            Grant(request.From, request.ReadId, state.CommitIndex);
+            return;
+        }
+
         _reads.Add(request);
         BeginReadRound();
     }
@@ -110,10 +118,19 @@ internal sealed class LeaderReads(
     {
         if (_reads.DrainConfirmed(round) is not { } confirmed) return;
         foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads], leader.Term);
-        foreach (var (follower, readId) in confirmed.Requests)
-            node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, confirmed.Index));
+        foreach (var (follower, readId) in confirmed.Requests) Grant(follower, readId, confirmed.Index);
         BeginReadRound();
     }
+
+    /// <summary>
+    /// A request shows that its sender was in this term after its reads began, as an answer to a round would. If the two are a
+    /// quorum, no later leader was elected before. A follower that has lost data may have forgotten its vote for one.
+    /// </summary>
+    private bool Confirms(RequestReadIndex request, Progress follower) => state.CommitIndex >= leader.FirstIndexOfTerm
+        && leader.IsQuorumWith(follower) && state.Members.Counts(request) && state.Members.RemembersAll(request);
+
+    private void Grant(NodeId follower, long readId, LogIndex index) =>
+        node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, index));
 
     private void ReadRefusals()
     {

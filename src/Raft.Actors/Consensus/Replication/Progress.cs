@@ -60,6 +60,9 @@ internal sealed class Progress
     /// <summary>Whether the follower's acknowledgements count, because its journal is the one that the log names.</summary>
     public bool Counts { get; set; } = true;
 
+    /// <summary>The commit index up to which the newest message lets the follower apply.</summary>
+    public LogIndex ToldCommit { get; set; }
+
     /// <summary>Whether the follower is a voter.</summary>
     public bool IsVoter { get; set; }
 

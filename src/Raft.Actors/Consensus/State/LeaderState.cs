@@ -151,6 +151,9 @@ internal sealed class LeaderState
     /// <summary>The newest heartbeat round that a quorum has answered; the leader itself answers every round.</summary>
     public long MajorityRound() => ReachedByQuorum(long.MaxValue, static progress => progress.Round);
 
+    /// <summary>Whether the leader and one follower are a quorum.</summary>
+    public bool IsQuorumWith(Progress follower) => ReachedByQuorum(own: 1, progress => progress == follower ? 1 : 0) > 0;
+
     /// <summary>The newest heartbeat round after which a quorum keeps the leader for as long as the lease assumes.</summary>
     public long LeaseRound() => ReachedByQuorum(long.MaxValue, static progress => progress.LeaseRound);
 

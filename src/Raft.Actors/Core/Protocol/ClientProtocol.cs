@@ -44,6 +44,9 @@ internal record Query(long RequestId, ReadOnlyMemory<byte> Payload)
     /// Whether only the index of the answer is wanted, so the state machine is not asked. A node of an earlier release asks it.
     /// </summary>
     public bool IsBarrier { get; init; }
+
+    /// <summary>Whether its client would rather ask the leader than wait for a follower that is behind.</summary>
+    public bool HasAlternative { get; init; }
 }
 
 /// <summary>

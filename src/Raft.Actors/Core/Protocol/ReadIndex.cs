@@ -10,7 +10,7 @@ namespace Raft.Actors.Protocol;
 /// <param name="ReadId">Identifies this request; the answer repeats it. It is never reused, not even after a restart.</param>
 internal sealed record RequestReadIndex(ClusterId Cluster, NodeId From, Term Term, long ReadId) : RaftRpc(Cluster, From, Term);
 
-/// <summary>The sender still led after the request had arrived, with <paramref name="Index"/> committed.</summary>
+/// <summary>The sender still led after the request was sent, and has <paramref name="Index"/> committed.</summary>
 /// <param name="Cluster">The leader's cluster.</param>
 /// <param name="From">The leader.</param>
 /// <param name="Term">The leader's term.</param>

@@ -79,10 +79,16 @@ internal static partial class RaftCodec
             Cluster = ClusterOf(p.HasCluster, p.Cluster),
         };
 
-    private static Request ToProto(Query m) =>
-        new() { RequestId = m.RequestId, Payload = UnsafeByteOperations.UnsafeWrap(m.Payload), IsBarrier = m.IsBarrier };
+    private static Request ToProto(Query m) => new()
+    {
+        RequestId = m.RequestId,
+        Payload = UnsafeByteOperations.UnsafeWrap(m.Payload),
+        IsBarrier = m.IsBarrier,
+        HasAlternative = m.HasAlternative,
+    };
 
-    private static Query FromProto(Request p) => new(p.RequestId, p.Payload.Memory) { IsBarrier = p.IsBarrier };
+    private static Query FromProto(Request p) =>
+        new(p.RequestId, p.Payload.Memory) { IsBarrier = p.IsBarrier, HasAlternative = p.HasAlternative };
 
     private static ClientRepliesMessage ToProto(ClientReplies m)
     {

@@ -39,6 +39,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>How recent the answer to a query must be.</summary>
     public ReadConsistency Consistency { get; init; }
 
+    /// <summary>Whether this linearizable query goes to the replica of its own process, as a follower read.</summary>
+    public bool IsForOwnReplica { get; set; }
+
     /// <summary>The key of a command that does not belong to the client's session; else null.</summary>
     public IdempotencyKey? Key { get; init; }
 
@@ -81,7 +84,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     /// <summary>Whether only the leader can answer the request, not the nearest node.</summary>
     public bool IsForLeader =>
-        Kind != RequestKind.Query || Consistency is ReadConsistency.Linearizable or ReadConsistency.Lease;
+        Kind != RequestKind.Query || (Consistency is ReadConsistency.Linearizable or ReadConsistency.Lease && !IsForOwnReplica);
 
     /// <summary>Whether the request is a command that still needs a session.</summary>
     public bool NeedsSession => Kind == RequestKind.Command && Key is null && Session is null;

@@ -18,7 +18,7 @@ namespace Raft.Actors.Clients;
 /// var answer = await client.QueryAsync(query);
 /// </code>
 /// </example>
-public sealed class RaftClient : IRaftClient, IMetadataClient
+public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
 {
     private static long _count;
 
@@ -94,6 +94,11 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default) =>
         SubmitAsync(new ClientRequest(RequestKind.Query, query) { Consistency = consistency }, AnsweredOf, cancellationToken);
+
+    /// <inheritdoc/>
+    Task<Answered<ReadOnlyMemory<byte>>> IReplicaClient.QueryNearbyAsync(
+        ReadOnlyMemory<byte> query, CancellationToken cancellationToken) =>
+        SubmitAsync(new ClientRequest(RequestKind.Query, query) { IsForOwnReplica = true }, AnsweredOf, cancellationToken);
 
     /// <summary>
     /// Stops the client and waits until it has stopped, for up to five seconds. Pending requests end as if their timeout had

@@ -28,11 +28,8 @@ internal sealed partial class RaftClientActor
 
     private IActorRef? First => _contacts() is [var first, ..] ? first : null;
 
-    private IActorRef? Nearest(ReadConsistency consistency)
-    {
-        var contacts = _contacts();
-        return contacts.Count == 0 ? null : contacts[MayMove(consistency) ? _nearest % contacts.Count : 0];
-    }
+    private IActorRef? Nearest(IReadOnlyList<IActorRef> contacts, ReadConsistency consistency) =>
+        contacts.Count == 0 ? null : contacts[MayMove(consistency) ? _nearest % contacts.Count : 0];
 
     /// <summary>Stale queries read the state of this process's own node if it has one, and of no other node.</summary>
     private bool MayMove(ReadConsistency consistency) => consistency == ReadConsistency.Follower

@@ -34,6 +34,7 @@ internal sealed partial class RaftClientActor(
     private readonly Dictionary<long, ClientRequest> _pending = [];
     private readonly List<ClientRequest> _paused = [];
     private readonly RequestBatches _batches = new(settings, cluster, via);
+    private readonly OwnReplica _own = new(2 * settings.FailoverAfter, kind is ContactKind.OwnNodeFirst or ContactKind.Named);
     private List<ClientRequest> _outbox = [];
     private List<ClientRequest> _leaving = [];
     private long _lastId;
@@ -144,9 +145,10 @@ internal sealed partial class RaftClientActor(
         NoticeCluster();
         OpenSessionWhereNeeded();
         (_outbox, _leaving) = (_leaving, _outbox);
+        var (now, near) = (Now, _leaving.Exists(static request => !request.IsForLeader) ? _contacts() : []);
         foreach (var request in _leaving)
         {
-            if (!request.IsDone) SendOrKeep(request);
+            if (!request.IsDone) SendOrKeep(request, near, now);
         }
 
         _leaving.Clear();
@@ -155,16 +157,18 @@ internal sealed partial class RaftClientActor(
     }
 
     /// <summary>Adds a request to its batch, or back to the outbox if it can't leave yet.</summary>
-    private void SendOrKeep(ClientRequest request)
+    private void SendOrKeep(ClientRequest request, IReadOnlyList<IActorRef> near, TimeSpan now)
     {
-        var target = request.IsForLeader ? _leader : Nearest(request.Consistency);
+        var own = request.IsForOwnReplica && _cluster.Id is not null ? _own.Among(near, now) : null;
+        request.IsForOwnReplica = own is not null;
+        var target = own ?? (request.IsForLeader ? _leader : Nearest(near, request.Consistency));
         if (target is null || (request.NeedsSession && !TryJoinSession(request)))
         {
             _outbox.Add(request);
             return;
         }
 
-        request.Sent(Now);
+        request.Sent(now);
         _batches.Add(request, target);
     }
 
@@ -176,7 +180,8 @@ internal sealed partial class RaftClientActor(
         {
             if (!_pending.TryGetValue(reply.RequestId, out var request)) continue;
             if (reply is NotLeader or Overloaded or ReadOnly or SessionExpired) request.OnRefused();
-            if (IsEnd(request, reply)) End(request, reply);
+            if (request.IsForOwnReplica && reply is NotLeader or Overloaded) TurnToLeader(request);
+            else if (IsEnd(request, reply)) End(request, reply);
             else OnNoEnd(request, reply, isLeader);
         }
 
@@ -211,6 +216,13 @@ internal sealed partial class RaftClientActor(
         OutcomeUnknown unknown => unknown.IsFinal,
         _ => true,
     };
+
+    private void TurnToLeader(ClientRequest query)
+    {
+        _own.OnFailed(query, Now);
+        SendAgain(query);
+        SendSoon();
+    }
 
     private void OnNoEnd(ClientRequest request, ClientReply reply, bool isLeader)
     {
@@ -282,6 +294,8 @@ internal sealed partial class RaftClientActor(
         ForgetSessionThatNobodyWaitsFor();
         LookAfterLeader(now);
         LookAfterNearest(now);
+        var unheard = _pending.Values.Where(one => one.IsForOwnReplica && now - one.UnheardSince >= _settings.FailoverAfter);
+        foreach (var query in unheard.ToArray()) TurnToLeader(query);
         if (_pending.Count > 0) StartTicking();
     }
 

@@ -14,6 +14,7 @@ namespace Raft.Actors.Clients;
 internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster, Func<IActorRef, IActorRef>? via)
 {
     private readonly Batch _commands = new(null);
+    private readonly Batch _ofOwnReplica = new(ReadConsistency.Follower);
     private readonly Batch[] _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Batch(consistency))];
 
     /// <summary>How far the leader's log time is at least ahead of the client's clock; null if it has not said.</summary>
@@ -24,7 +25,9 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     /// <param name="target">The receiver, the same for all requests of one kind and consistency.</param>
     public void Add(ClientRequest request, IActorRef target)
     {
-        var batch = request.Kind == RequestKind.Query ? _queries[(int)request.Consistency] : _commands;
+        var batch = request.Kind != RequestKind.Query ? _commands
+            : request.IsForOwnReplica ? _ofOwnReplica
+            : _queries[(int)request.Consistency];
         var bytes = request.EncodedBytes;
         if (batch.Requests.Count == settings.MaxBatchRequests || batch.Bytes + bytes > settings.MaxBatchBytes) Send(batch);
         batch.Target = target;
@@ -36,6 +39,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     public void Send()
     {
         Send(_commands);
+        Send(_ofOwnReplica);
         foreach (var batch in _queries) Send(batch);
     }
 
@@ -51,7 +55,8 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     private ClientQuery Query(List<ClientRequest> requests, ReadConsistency consistency)
     {
         var queries = new Query[requests.Count];
-        for (var i = 0; i < queries.Length; i++) queries[i] = new Query(requests[i].Id, requests[i].Payload);
+        for (var i = 0; i < queries.Length; i++)
+            queries[i] = new Query(requests[i].Id, requests[i].Payload) { HasAlternative = requests[i].IsForOwnReplica };
         return new ClientQuery(queries, consistency) { Cluster = cluster.Id };
     }
 

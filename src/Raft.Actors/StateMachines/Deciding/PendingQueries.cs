@@ -24,9 +24,13 @@ internal sealed class PendingQueries(
     public LimitUse Limit => new(LimitNames.WaitingQueries, _pending.Count, LimitInReads * settings.MaxPendingReads);
 
     /// <returns>False if the state machine answers the query at once.</returns>
-    public bool TryBegin(IActorRef client, Query query, LogIndex lastApplied, ClusterId cluster)
+    public bool TryBegin(AnswerQueries batch, Query query, LogIndex lastApplied)
     {
-        var pending = new PendingQuery(this, client, query.RequestId, lastApplied) { Cluster = cluster };
+        var pending = new PendingQuery(this, batch.Client, query.RequestId, lastApplied)
+        {
+            Cluster = batch.Cluster,
+            IsLinearizable = batch.IsLinearizable,
+        };
         _pending.Add(pending);
         var hasBegun = false;
         try
@@ -80,6 +84,8 @@ internal sealed class PendingQueries(
         public long RequestId => requestId;
 
         public ClusterId Cluster { get; init; }
+
+        public bool IsLinearizable { get; init; }
 
         public bool IsSlow { get; set; }
 

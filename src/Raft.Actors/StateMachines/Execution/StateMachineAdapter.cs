@@ -85,7 +85,7 @@ internal sealed class StateMachineAdapter(Capabilities machine, IActorRef replyA
     {
         var (client, confirmedIn) = (batch.Client, batch.ConfirmedIn);
         if (machine.Leading?.IsForLeader(query.Payload.Span) != true || _leaderTasks?.Answers(confirmedIn) == true)
-            return _waiting.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied, batch.Cluster);
+            return _waiting.MayWait(query.Payload.Span) && _queries.TryBegin(batch, query, lastApplied);
         ClientReply reply = confirmedIn is null
             ? new RequestRefused(query.RequestId, "Only the leader answers this query. Send it as a linearizable read.")
             : new NotLeader(query.RequestId);

@@ -20,6 +20,11 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft Â
     private readonly Dictionary<Term, TimeSpan> _transferred = [];
 
     /// <summary>
+    /// When each request for an index was first sent. It shows the follower's term at that time, as an answer does.
+    /// </summary>
+    private readonly Dictionary<(NodeId Follower, Term Term, long ReadId), TimeSpan> _requested = [];
+
+    /// <summary>
     /// The grants of the current step. A leader may commit, change the members and then grant an index in one step, and the
     /// checks learn of those changes at the end of the step.
     /// </summary>
@@ -52,6 +57,9 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft Â
         {
             case AppendEntries or InstallSnapshot: _rounds.OnSent(rpc, cluster.Now); break;
             case TimeoutNow: _transferred.TryAdd(rpc.Term, cluster.Now); break;
+            case RequestReadIndex { Journal.AwaitsReadmission: false } request:
+                _requested.TryAdd((sender.Id, rpc.Term, request.ReadId), cluster.Now);
+                break;
             case ReadIndexGranted granted:
                 var key = (receiver, granted.Term, granted.ReadId);
                 Grant(key, cluster, sender);
@@ -94,6 +102,12 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft Â
     private void Grant((NodeId Follower, Term Term, long ReadId) key, ClusterView cluster, NodeView leader)
     {
         var confirmed = _memories[leader].ConfirmedSince(key.Term, cluster, leader);
+        if (_memories[leader].Ready == key.Term && _requested.TryGetValue(key, out var sent) && sent > confirmed)
+        {
+            var asking = new Dictionary<NodeId, TimeSpan> { [key.Follower] = sent };
+            confirmed = Agreement.Since(cluster.MembersOf(leader), leader.Id, asking, cluster.Now) ?? confirmed;
+        }
+
         if (!_granted.TryGetValue(key, out var known) || known < confirmed) _granted[key] = confirmed;
     }
 

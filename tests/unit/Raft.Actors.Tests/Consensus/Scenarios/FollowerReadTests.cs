@@ -112,10 +112,50 @@ public sealed class FollowerReadTests : RaftScenario
     }
 
     [Fact]
-    public void The_leader_says_how_far_it_had_committed_once_a_majority_confirmed_it()
+    public void A_leader_that_is_a_majority_with_the_follower_answers_at_once_after_telling_it_what_is_committed()
     {
         var term = EstablishedLeader();
         Requests(N2, term, readId: 7);
+        Assert.Equal(1, N2.Expects<AppendEntries>().LeaderCommit.Value);
+        Assert.Equal(1, N2.Expects<ReadIndexGranted>().Index.Value);
+
+        Requests(N2, term, readId: 8);
+        Assert.Equal(8, N2.Expects<ReadIndexGranted>().ReadId);
+        N3.ExpectsNothing();
+    }
+
+    [Fact]
+    public void With_five_voters_a_follower_does_not_confirm_its_leader()
+    {
+        Requests(N2, EstablishedLeader(members: 5), readId: 7);
+        Assert.IsType<AppendEntries>(Assert.Single(N2.TakeAll()));
+    }
+
+    [Fact]
+    public void A_follower_whose_journal_has_gone_back_does_not_confirm_its_leader()
+    {
+        var request = new RequestReadIndex(Cluster, N2.Id, new Term(EstablishedLeader()), ReadId: 7);
+        N2.Sends(request with { Journal = new JournalStamp(Number: 0, Position: 9) });
+        N2.ExpectsAfterHeartbeats<ReadIndexGranted>();
+
+        N2.Sends(request with { ReadId = 8, Journal = new JournalStamp(Number: 0, Position: 5) });
+        Assert.Empty(N2.TakeAll().OfType<ReadIndexGranted>());
+    }
+
+    [Fact]
+    public void A_follower_that_is_behind_gives_back_a_query_that_can_go_to_the_leader()
+    {
+        FollowerOfN2();
+        N3.Sends(new ClientQuery([new Query(5, default) { HasAlternative = true }], ReadConsistency.Follower));
+        Grants(N2.Expects<RequestReadIndex>(), index: 2);
+        Assert.Equal(new NotLeader(5), Assert.Single(N3.Expects<ClientReplies>().Replies));
+    }
+
+    [Fact]
+    public void A_follower_that_awaits_its_readmission_gets_its_index_once_a_majority_has_confirmed_the_leader()
+    {
+        var term = EstablishedLeader();
+        N2.Sends(new RequestReadIndex(Cluster, N2.Id, new Term(term), 7) { Journal = new(5, 1, AwaitsReadmission: true) });
         var round = N3.Expects<AppendEntries>().Round;
         N2.TakeAll();
         N3.Accepts(term, match: 1, round);

@@ -13,6 +13,7 @@ internal static partial class Samples
         var (append, part, successor) = (First<AppendEntries>(), First<InstallSnapshot>(), new ClusterId("c-2"));
         var formed = First<ClusterFormed>() with { Successor = successor };
         var backup = new BackupStatus("s3://shop", TimeSpan.FromSeconds(3), DateTimeOffset.UnixEpoch.AddDays(1), "It is full.");
+        var near = First<ClientQuery>() with { Queries = [First<ClientQuery>().Queries[0] with { HasAlternative = true }] };
         RaftRpc Sent(RaftRpc rpc) => rpc with { Journal = append.Journal };
         return
         [
@@ -26,7 +27,8 @@ internal static partial class Samples
             Sent(new StateLent(new Term(9), part)),
             new ClusterRecovers(successor, ["n1=127.0.0.1:4053"]),
             new SuccessorNamed(successor),
-            new ClientQuery([new Query(2, Bytes("get")) { HasAlternative = true }], ReadConsistency.Follower),
+            near,
+            First<RpcBatch>() with { ClientMessages = [First<RpcBatch>().ClientMessages[0] with { Message = near }] },
             new GetCommitPosition(HoldMilliseconds: 50) { Archived = new LogIndex(290), Status = backup, Tags = [5] },
             new CommitPosition(N1, Cluster, Term7, part.Last)
             {

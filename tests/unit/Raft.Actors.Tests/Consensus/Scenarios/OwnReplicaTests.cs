@@ -1,0 +1,35 @@
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.Actors.Tests.Scenarios;
+
+/// <summary>Linearizable queries that the replica of the client's own process may answer.</summary>
+public sealed class OwnReplicaTests : ClientScenario
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void They_go_to_the_leader_for_a_while_if_that_replica_refuses_or_is_silent(bool refuses)
+    {
+        IReplicaClient client = Client("raft.cluster-id = shop");
+        _ = client.QueryNearbyAsync(TextMachine.Bytes("q"), default);
+        A.ExpectsQueries(ReadConsistency.Follower, "q");
+
+        if (refuses) A.GivesBack();
+        else Advance(A, FailoverAfter);
+        A.ExpectsSearch();
+        B.ExpectsSearch();
+        B.Leads(term: 1);
+        B.ExpectsQueries(ReadConsistency.Linearizable, "q");
+        B.AnswersQueries("");
+        _ = client.QueryNearbyAsync(TextMachine.Bytes("r"), default);
+        B.ExpectsQueries(ReadConsistency.Linearizable, "r");
+        B.AnswersQueries("");
+
+        Advance(B, 2 * FailoverAfter);
+        _ = client.QueryNearbyAsync(TextMachine.Bytes("s"), default);
+        A.ExpectsQueries(ReadConsistency.Follower, "s");
+    }
+}
