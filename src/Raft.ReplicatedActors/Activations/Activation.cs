@@ -14,7 +14,10 @@ internal sealed class Activation
     public JobQueue<ActorJob> Waiting { get; } = new(CommandSequencer.MaxWaiting);
 
     /// <summary>Calls within a transaction. They go first, because a command that waits may wait for that transaction.</summary>
-    public Queue<ActorJob>? Joining { get; set; }
+    public List<ActorJob>? Joining { get; set; }
+
+    /// <summary>How many transactions have gone before the first job that waits.</summary>
+    public int Overtakings { get; set; }
 
     public ActorJob? Running { get; set; }
 

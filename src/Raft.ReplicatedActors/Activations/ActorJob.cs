@@ -64,14 +64,11 @@ internal sealed class ActorJob(
     /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
     public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
 
-    /// <summary>The transaction that the job has begun, or is a part of.</summary>
-    public Transaction? Transaction { get; set; }
-
     /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
     public bool HasInnerChanges { get; set; }
 
     /// <summary>Distinguishes the job from the others of its term.</summary>
-    public long Number { get; } = sequencer.NextNumber();
+    public long Number { get; private init; } = sequencer.NextNumber();
 
     /// <summary>The id of a message that can come twice; otherwise empty.</summary>
     public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
@@ -160,6 +157,20 @@ internal sealed class ActorJob(
         !Call.FirstCallId.IsEmpty ? ReceivedMessages.IdOf(Call.FirstCallId).ToString()
         : RepeatableId != Guid.Empty ? RepeatableId.ToString()
         : FormerIdentity ?? Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
+
+    /// <summary>Returns the next run of a command whose transaction has given way.</summary>
+    public ActorJob Again() => new(sequencer, Scheduler, activation, Call, (Kind, Handler))
+    {
+        Number = Number,
+        Command = Command,
+        Dated = Dated,
+        Timer = Timer,
+        Retried = Retried,
+        IsRepeated = IsRepeated,
+        AttemptId = AttemptId,
+        Version = Version,
+        UtcNow = UtcNow,
+    };
 
     /// <summary>Makes followers of the jobs that wait behind this one.</summary>
     public void AddFollowers()

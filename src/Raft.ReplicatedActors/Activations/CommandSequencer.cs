@@ -23,7 +23,7 @@ internal sealed class CommandSequencer
     private readonly ActorStore _store;
     private readonly IDecidingLeader _leader;
     private readonly DecisionWriter _writer;
-    private readonly TransactionLocks _locks = new();
+    private readonly TransactionLocks _locks;
     private readonly ReminderClock _reminders;
     private readonly MessageKeeper _keeper;
     private readonly Screening _screening;
@@ -45,7 +45,8 @@ internal sealed class CommandSequencer
         Queries = new QueryKeeper(store.Calls, leader);
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
-        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
+        _locks = new TransactionLocks(scheduler, Wake);
+        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
@@ -154,7 +155,7 @@ internal sealed class CommandSequencer
     public void Join(ActorJob caller, Call call, bool isCommand, TaskCompletionSource<Outcome> answer)
     {
         var transaction = caller.Transaction!;
-        var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
+        var isOpen = !_isOver && transaction is { IsOver: false, Yields: false } && caller.Activation.Running == caller;
         if (!isOpen || Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
         {
             _scheduler.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
@@ -170,19 +171,16 @@ internal sealed class CommandSequencer
             AttemptId = caller.AttemptId,
             Version = caller.Version,
         };
-        transaction.OnCalled();
-        (activation.Joining ??= new Queue<ActorJob>()).Enqueue(job);
+        transaction.OnCalled(job);
         Pump(activation);
+        _locks.BreakCycles(transaction);
     }
 
     /// <summary>Refuses a job in the queue of a busy actor. That changes nothing, so it need not wait its turn.</summary>
     public void RefuseOutOfTurn(ActorJob job, Outcome refusal)
     {
-        if (job.Activation.Running is { Follower: not null } || (job.Transaction is not null && _locks.Before(job) is null))
-            return;
+        if (job.Activation.Running is { Follower: not null }) return;
         job.Activation.Waiting.Remove(job);
-        if (job.Transaction is { } transaction) _locks.Withdraw(transaction);
-        job.Transaction = null;
         job.Give(_store.Actors.Find(job.Key), instance: null);
         job.Conclude(refusal, isHandled: false);
         Append(job);
@@ -248,7 +246,6 @@ internal sealed class CommandSequencer
         var jobs = activation.Evict();
         foreach (var job in jobs)
         {
-            if (job.Transaction is { } transaction) _locks.Forget(transaction);
             _reminders.OnSettled(job, isApplied: false);
             _scheduler.Host.Hold.Leave(job);
         }
@@ -270,7 +267,7 @@ internal sealed class CommandSequencer
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
     private void Wake(Activation activation)
     {
-        if (!_isOver && (activation.Waiting.Count > 0 || activation.Joining?.Count > 0)) Pump(activation);
+        if (!_isOver && Activations.Find(activation.Key) == activation) Pump(activation);
     }
 
     private void Settle(Activation activation, bool isApplied)
@@ -316,6 +313,13 @@ internal sealed class CommandSequencer
     private void Finish(ActorJob job)
     {
         var transaction = job.Transaction;
+        if (transaction?.Root == job) _locks.Withdraw(transaction);
+        if (transaction is { Yields: true } && job is { Inner: null, IsAbandoned: false })
+        {
+            Repeat(job);
+            return;
+        }
+
         job.Timer?.Await(job.Outcome.HasFailed);
         if (job.IsIdleTick)
         {
@@ -343,8 +347,16 @@ internal sealed class CommandSequencer
             job.Activation.Tentative = job.After;
             Append(job);
         }
+    }
 
-        if (transaction is not null && _locks.Release(transaction) is { } next) Pump(next.Activation);
+    private void Repeat(ActorJob job)
+    {
+        var next = job.Again();
+        job.Transaction!.End(job);
+        _scheduler.Host.Hold.OnQueued(next);
+        _scheduler.Host.Hold.Leave(job);
+        job.Activation.Waiting.AddFirst(next);
+        foreach (var held in job.Transaction.Held) Settle(held, isApplied: true);
     }
 
     private void Append(ActorJob job)

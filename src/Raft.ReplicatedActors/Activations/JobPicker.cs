@@ -17,18 +17,19 @@ internal sealed class JobPicker(
     CommandSequencer sequencer, HandlerScheduler scheduler, ActorStore store, TransactionLocks locks, UnsettledJobs unsettled,
     ReminderClock reminders)
 {
+    /// <summary>After so many transactions, a command gets its turn.</summary>
+    private const int MaxOvertakings = 8;
+
     /// <summary>Takes the next job from the actor's queues; null if there is none, or it must wait.</summary>
     public ActorJob? Next(Activation activation)
     {
-        while (activation.Joining is { Count: > 0 } late && late.Peek().Transaction!.IsOver)
-            scheduler.Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
-        if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
+        if (activation.Holder is { } holder) return NextOf(holder, activation);
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);
-        var isJoined = activation.Joining is { Count: > 0 } && !sequencer.Commands.IsReserved(activation.Key);
-        var queue = isJoined ? activation.Joining! : activation.Waiting;
-        if (queue == activation.Waiting && !MayStart(queue)) return null;
-        if (!queue.TryPeek(out var job) || !locks.MayStart(job)) return null;
+        var job = activation.Joining is [var joining, ..] && !sequencer.Commands.IsReserved(activation.Key) ? joining : null;
+        if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting))
+            job = activation.Waiting.Peek();
+        if (job is null) return null;
         if (activation.Unsettled == 0)
         {
             (activation.Tentative, activation.MustSettle) = (store.Actors.Find(activation.Key), false);
@@ -39,13 +40,17 @@ internal sealed class JobPicker(
             return null;
         }
 
-        job.Transaction?.Hold(activation);
-        return queue.Dequeue();
+        activation.Overtakings = job.Inner is not null && activation.Waiting.Count > 0 ? activation.Overtakings + 1 : 0;
+        locks.OnStarting(job.Transaction?.Take(job) ?? activation.Waiting.Dequeue());
+        return job;
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
     public bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
         && activation.Waiting.MayExceed(scheduler.Turns, GiveBack);
+
+    private static ActorJob? NextOf(Transaction holder, Activation activation) =>
+        holder.Waiting.Find(call => call.Activation == activation) is { } own ? holder.Take(own) : null;
 
     private static void GiveBack(ActorJob job)
     {
@@ -54,10 +59,10 @@ internal sealed class JobPicker(
     }
 
     /// <summary>Removes the first jobs as long as they are put off, too early, or ticks of a timer that has stopped.</summary>
-    /// <returns>Whether the one after them need not wait.</returns>
+    /// <returns>Whether there is one after them that need not wait.</returns>
     private bool MayStart(Queue<ActorJob> queue)
     {
-        while (queue.TryPeek(out var job) && job.Transaction is null)
+        while (queue.TryPeek(out var job))
         {
             var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call) || sequencer.Commands.HoldsBack(job);
             var verdict = isUntimely ? Verdict.PutOff : sequencer.CrashLoopGuard.Judge(job);
@@ -67,7 +72,7 @@ internal sealed class JobPicker(
             reminders.OnSettled(job, isApplied: false);
         }
 
-        return true;
+        return false;
     }
 
     /// <summary>Whether a message has overtaken the one before it. Its sender then repeats it after that one.</summary>

@@ -40,6 +40,12 @@ internal sealed class JobQueue<TJob>(int limit) : Queue<TJob>
         return true;
     }
 
+    public void AddFirst(TJob job)
+    {
+        Enqueue(job);
+        for (var others = Count - 1; others > 0; others--) Enqueue(Dequeue());
+    }
+
     /// <summary>Takes a job out of the middle.</summary>
     public void Remove(TJob job)
     {

@@ -41,6 +41,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
     public Router Router => router;
 
+    public CallMeter Meter => meter;
+
     /// <summary>Whether the process has just started, so that a call goes on waiting for the other nodes.</summary>
     public Func<bool> IsStarting { get; init; } = static () => false;
 
@@ -283,10 +285,18 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
                 await AwaitLeaderAsync(slot, cancellationToken).ConfigureAwait(false);
             if (isSlotGuessed) slot = await SlotOfAsync(call, cancellationToken).ConfigureAwait(false);
             await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
+            var mayStayHere = consistency == ReadConsistency.Linearizable && !kind.IsQueriedOnLeader;
             var answer = consistency is { } recent
-                ? (await QueryAsync(slot, call, recent, cancellationToken).ConfigureAwait(false)).Answer
+                ? (await QueryAsync(slot, call, recent, mayStayHere, cancellationToken).ConfigureAwait(false)).Answer
                 : (await ProposeAsync(slot, call, key, cancellationToken).ConfigureAwait(false)).Result;
             var outcome = Outcome.Parser.ParseFrom(answer.Span);
+            if (mayStayHere && outcome.Setback == Setback.Unsupported)
+            {
+                // During a deploy, the leader's build may have written what this one can't read.
+                var ofLeader = QueryAsync(slot, call, ReadConsistency.Linearizable, mayStayHere: false, cancellationToken);
+                outcome = Outcome.Parser.ParseFrom((await ofLeader.ConfigureAwait(false)).Answer.Span);
+            }
+
             if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
                 await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
@@ -347,10 +357,10 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     private static bool IsLarge(Call call) => call.Message.Length + call.Shape.Length >= LargeBytes || call.IfRefused is not null;
 
     private Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
-        int slot, Call call, ReadConsistency consistency, CancellationToken cancellationToken)
+        int slot, Call call, ReadConsistency consistency, bool mayStayHere, CancellationToken cancellationToken)
     {
-        Task<Answered<ReadOnlyMemory<byte>>> Ask() =>
-            router.QueryAsync(slot, new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
+        Task<Answered<ReadOnlyMemory<byte>>> Ask() => new Route(router, router.Retry, slot) { MayStayHere = mayStayHere }
+            .QueryAsync(new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
         return IsLarge(call) ? SendLargeAsync(call, Ask) : Ask();
     }
 

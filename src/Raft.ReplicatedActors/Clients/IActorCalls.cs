@@ -24,6 +24,8 @@ internal interface IActorCalls
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
 internal interface ICallSender : IStateSource
 {
+    CallMeter Meter { get; }
+
     /// <summary>Does what <see cref="IActorCalls.CallAsync"/> does, but returns a result with its whole answer.</summary>
     Task<Outcome> SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
 

@@ -25,6 +25,9 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
     /// <summary>The group that gets the next attempt, or has answered.</summary>
     public int Group { get; private set; } = router.Routes.Owners.OwnerOf(slot);
 
+    /// <summary>Whether the replica of this process may answer a linearizable query.</summary>
+    public bool MayStayHere { get; init; }
+
     /// <summary>
     /// A key stays in the group that has applied its command. So a command with a key visits each former owner that may still
     /// remember it, and its bytes stay the same.
@@ -71,8 +74,10 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
         {
             try
             {
-                var answered = await router.ClientOf(Group).QueryAsync(query, consistency, cancellationToken)
-                    .ConfigureAwait(false);
+                var group = router.ClientOf(Group);
+                var answered = await (MayStayHere && group is IReplicaClient near
+                    ? near.QueryNearbyAsync(query, cancellationToken)
+                    : group.QueryAsync(query, consistency, cancellationToken)).ConfigureAwait(false);
                 if (consistency != ReadConsistency.Stale) OnAnswered();
                 return answered;
             }

@@ -48,6 +48,9 @@ internal sealed class ActorKind
 
     public ActorFactory Factory => _factory ?? throw new InvalidOperationException($"A client can't create a {Name}.");
 
+    /// <summary>Whether its queries go to the leader, because an activation may start timers there.</summary>
+    public bool IsQueriedOnLeader => _factory?.Hooks.HasActivation != false;
+
     public IEnumerable<MessageHandler> Handlers => _byType.Values;
 
     /// <summary>Whether it can subscribe to other actors.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Moves;
@@ -19,6 +20,10 @@ internal sealed class QueryGate
     private readonly Queries _queries;
     private readonly EventPolls _polls;
     private readonly Searches _searches;
+    private readonly Func<LeaderTerm?> _term;
+
+    /// <summary>Counts the snapshots and moves that have begun to replace the state.</summary>
+    private int _releases;
 
     /// <param name="store">The group's state.</param>
     /// <param name="scheduler">Runs the handlers.</param>
@@ -27,9 +32,13 @@ internal sealed class QueryGate
     /// <param name="term">Returns null unless the node leads.</param>
     public QueryGate(ActorStore store, HandlerScheduler scheduler, SlotGate slots, int maxIdle, Func<LeaderTerm?> term)
     {
-        (_store, _scheduler, _slots) = (store, scheduler, slots);
+        (_store, _scheduler, _slots, _term) = (store, scheduler, slots, term);
         _polls = new EventPolls(store.Events, scheduler.Turns, scheduler.Catalog.HasLostEvent);
-        _queries = new Queries(scheduler, store, maxIdle) { OnTimersWanted = (kind, name) => term()?.Activate(kind, name) };
+        _queries = new Queries(scheduler, store, maxIdle)
+        {
+            OnTimersWanted = (kind, name) => term()?.Activate(kind, name),
+            Share = outer => SharedRead.Of(outer) ?? Share(outer),
+        };
         _searches = new Searches(scheduler, store, index =>
         {
             term()?.Indexes.Review();
@@ -60,6 +69,7 @@ internal sealed class QueryGate
     /// <inheritdoc cref="EventPolls.Release"/>
     public void Release(SlotRange? slots = null)
     {
+        _releases++;
         _polls.Release(slots);
         _searches.Polls.Wake(kind: null);
     }
@@ -69,6 +79,18 @@ internal sealed class QueryGate
     {
         _queries.Clear();
         Release();
+    }
+
+    private SharedRead Share(IPendingQuery outer)
+    {
+        var releases = _releases;
+        return new SharedRead(outer.IsLinearizable, (call, inner) =>
+        {
+            var kind = _scheduler.Catalog.Find(call.Kind)!;
+            if (releases != _releases || kind.Misplaced is not null || (kind.IsQueriedOnLeader && _term() is null))
+                inner.Overload();
+            else if (_slots.Accepts(inner, call.Kind, call.Name)) _queries.Begin(call, inner);
+        });
     }
 
     private void Begin(SearchStates search, IPendingQuery pending)

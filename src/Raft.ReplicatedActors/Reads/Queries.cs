@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -38,6 +39,9 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     /// <summary>Learns the kind and the name of a stored actor whose activation for a query would have started a timer.</summary>
     public Action<ActorKind, string> OnTimersWanted { get; init; } = (_, _) => { };
 
+    /// <summary>Returns what the queries share that one awaits.</summary>
+    public required Func<IPendingQuery, SharedRead> Share { get; init; }
+
     public void Begin(Call call, IPendingQuery pending)
     {
         if (scheduler.Catalog.FindHandler(call, isCommand: false, store.Version) is { } found) Begin(call, pending, found);
@@ -70,6 +74,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         var job = new QueryJob(this, scheduler, call, lane.Key, found)
         {
             Pending = pending,
+            SharedRead = found.Handler is { IsAsynchronous: true, IsCommand: false } ? Share(pending) : null,
             Position = store.Events.EndOf(lane.Key),
             Version = store.Version,
             Origin = (++_jobs, store.Time),

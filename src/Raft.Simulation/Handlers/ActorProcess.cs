@@ -63,6 +63,8 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public NodeArchiving? Archiving => Process.Archiving;
 
+    public CallMeter Meter => Client.Meter;
+
     public IHandlerRunner Runner => _runner;
 
     public InboxMeter Inboxes { get; } = new();

@@ -47,7 +47,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, job.PauseAsync));
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
-    private IActorClient Outside => job.Host.Calls() as IActorClient
+    private IActorClient Outside => Elsewhere() as IActorClient
         ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
 
     public Task<TResult> AskAsync<TActor, TResult>(
@@ -78,7 +78,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         where TActor : ReplicatedActor => Outside.ListAsync<TActor>(prefix, after, Or(cancellationToken));
 
     public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
-        job.Host.Calls().StatesOfAsync(actor, state, cancellationToken);
+        Elsewhere().StatesOfAsync(actor, state, cancellationToken);
 
     public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
     {
@@ -88,6 +88,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
                 $"{job.Call.Kind}.{job.Signature} runs in a transaction, and a search can't be a part of one: search before it, "
                 + "and have it ask the actors that were found.");
         var noted = job is ActorJob { IsEnded: false } ? Repeatable.BeginSearch(question) : null;
+        job.SharedRead?.End();
         var endPause = job.Host.Runner.BeginPause();
         try
         {
@@ -162,7 +163,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
                 await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
             return job is ActorJob { Transaction: { } transaction } caller
-                ? Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
+                ? transaction.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
                 : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
         }
         catch (Exception e) when (job.IsEnded && !cancellationToken.IsCancellationRequested)
@@ -217,7 +218,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         RequireOpen();
         try
         {
-            var answer = job is not ActorJob ? job.Host.Calls().SendAsync(call, key, consistency, stop)
+            var answer = job.SharedRead is { } shared ? shared.AskAsync(job, call, consistency!.Value, stop)
+                : job is not ActorJob ? job.Host.Calls().SendAsync(call, key, consistency, stop)
                 : consistency is not null ? AskAsync(call, consistency, stop)
                 : key is not null ? SendCommandAsync(call, key, stop)
                 : Repeatable.MatcherOf(call).SendAsync(call, numbered => SendCommandAsync(numbered, key: null, stop));
@@ -228,6 +230,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
                 await job.PauseUntilAsync(frozen).ConfigureAwait(true);
         }
+    }
+
+    private ICallSender Elsewhere()
+    {
+        job.SharedRead?.End();
+        return job.Host.Calls();
     }
 
     private static Exception Refusal(string why) => Outcomes.CallRefused(why).ToException();

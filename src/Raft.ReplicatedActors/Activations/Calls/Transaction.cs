@@ -31,6 +31,18 @@ internal sealed class Transaction(ActorJob root, string key)
 
     public List<Activation> Held { get; } = [];
 
+    /// <summary>Its calls that wait for their actors.</summary>
+    public List<ActorJob> Waiting { get; } = [];
+
+    /// <summary>The other transactions that have those actors.</summary>
+    public IEnumerable<Transaction> Blockers =>
+        Waiting.Select(call => call.Activation.Holder).OfType<Transaction>().Where(other => other != this);
+
+    /// <summary>
+    /// Whether it gives way in a deadlock: nothing of this run counts, and its command runs again. Thread-safe.
+    /// </summary>
+    public bool Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The changes of the calls; none if the transaction has failed.</summary>
     public List<ActorChange> Changes { get; } = [];
 
@@ -47,7 +59,25 @@ internal sealed class Transaction(ActorJob root, string key)
         Held.Add(activation);
     }
 
-    public void OnCalled() => _unanswered++;
+    public void OnCalled(ActorJob call)
+    {
+        _unanswered++;
+        Waiting.Add(call);
+        (call.Activation.Joining ??= []).Add(call);
+    }
+
+    /// <summary>A call starts, or never will.</summary>
+    public ActorJob Take(ActorJob call)
+    {
+        Waiting.Remove(call);
+        call.Activation.Joining?.Remove(call);
+        return call;
+    }
+
+    /// <summary>A handler must not take a deadlock for a refusal or a failure of its callee. Thread-safe.</summary>
+    public ReadOnlyMemory<byte> ResultOf(Outcome answer) => Yields
+        ? throw new OperationCanceledException("The transaction gives way to another one, and runs again.")
+        : Outcomes.ResultOf(answer);
 
     /// <summary>Takes the change of a call.</summary>
     /// <returns>The answer for its caller.</returns>
@@ -81,7 +111,7 @@ internal sealed class Transaction(ActorJob root, string key)
     public void End(ActorJob job)
     {
         IsOver = true;
-        if (_unanswered > 0) _failure ??= NotAwaited(job);
+        if (_unanswered > 0 || Yields) _failure ??= NotAwaited(job);
         var isDone = job.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
         if (isDone && _failure is not null)
         {
@@ -103,46 +133,4 @@ internal sealed class Transaction(ActorJob root, string key)
 
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";
-}
-
-/// <summary>Lets the transactions of an affinity key run one at a time, so that none waits for the actors of another.</summary>
-internal sealed class TransactionLocks
-{
-    private readonly Dictionary<string, Queue<Transaction>> _ofKey = new(StringComparer.Ordinal);
-
-    /// <summary>Whether a job need not wait for a transaction. One that begins a transaction queues up.</summary>
-    public bool MayStart(ActorJob job)
-    {
-        if (job.Inner is not null || !job.HasHandler || !job.Handler.IsTransaction) return true;
-        if (job.Transaction is null)
-        {
-            job.Transaction = new Transaction(job, job.Kind.AffinityKeyOf(job.Call.Name)!);
-            if (!_ofKey.TryGetValue(job.Transaction.Key, out var queue)) _ofKey[job.Transaction.Key] = queue = new();
-            queue.Enqueue(job.Transaction);
-        }
-
-        return _ofKey[job.Transaction.Key].Peek() == job.Transaction;
-    }
-
-    /// <summary>Returns the transaction that keeps a job from beginning its own; null if there is none.</summary>
-    public Transaction? Before(ActorJob job) =>
-        job.Transaction is { } own && _ofKey[own.Key].Peek() is var first && first != own ? first : null;
-
-    /// <summary>A transaction that has not begun never will.</summary>
-    public void Withdraw(Transaction transaction) =>
-        _ofKey[transaction.Key] = new Queue<Transaction>(_ofKey[transaction.Key].Where(other => other != transaction));
-
-    /// <summary>The actors of a transaction's affinity key have left the group.</summary>
-    public void Forget(Transaction transaction) => _ofKey.Remove(transaction.Key);
-
-    /// <summary>A transaction has ended.</summary>
-    /// <returns>The job that may start now; null if none waits.</returns>
-    public ActorJob? Release(Transaction transaction)
-    {
-        var queue = _ofKey[transaction.Key];
-        queue.Dequeue();
-        if (queue.TryPeek(out var next)) return next.Root;
-        _ofKey.Remove(transaction.Key);
-        return null;
-    }
 }

@@ -10,10 +10,9 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// call is refused before it has begun. Used on the turn, for one term.
 /// </summary>
 /// <param name="sequencer">The leader's term.</param>
-/// <param name="locks">The term's transactions.</param>
 /// <param name="host">What the process provides.</param>
 /// <param name="turns">The state machine's turns.</param>
-internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks locks, ActorHost host, IStateMachineTurns turns)
+internal sealed class WaitCycles(CommandSequencer sequencer, ActorHost host, IStateMachineTurns turns)
 {
     /// <summary>The number of actors that one search asks.</summary>
     private const int MaxAsked = 64;
@@ -44,16 +43,14 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
     {
         var waits = new ActorWaits { Term = sequencer.Term.Value };
         if (activation is null) return waits;
-        var root = activation.Running is not null ? null
-            : (activation.Holder ?? (activation.Waiting.TryPeek(out var next) ? locks.Before(next) : null))?.Root;
+        var root = activation.Running is null ? activation.Holder?.Root : null;
         waits.Job = (activation.Running ?? root)?.Number ?? 0;
         waits.Awaited.Add((root is null ? activation.Running?.Calls?.Awaiting() ?? [] : [root.Key]).Take(MaxAsked));
         waits.Callers.Add(activation.Waiting.Select(CallerOf).OfType<string>().Distinct().Take(MaxAsked));
         return waits;
     }
 
-    private static string? CallerOf(ActorJob job) =>
-        job is { Transaction: null or { Held.Count: 0 }, Call.Chain: [.., var caller] } ? caller : null;
+    private static string? CallerOf(ActorJob job) => job.Call.Chain is [.., var caller] ? caller : null;
 
     /// <summary>Each actor of a cycle that has a call in its queue finds it. Only the one with the last key gives way.</summary>
     private static bool GivesWay(List<Link> cycle) => cycle.Skip(1).Zip(cycle).All(pair =>

@@ -87,6 +87,12 @@ internal abstract class HandlerJob(
     /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
+    /// <summary>Null unless it is a query that may await others.</summary>
+    public SharedRead? SharedRead { get; init; }
+
+    /// <summary>The transaction that the job has begun, or is a part of.</summary>
+    public Transaction? Transaction { get; set; }
+
     /// <summary>The version of the group.</summary>
     public int Version { get; init; }
 

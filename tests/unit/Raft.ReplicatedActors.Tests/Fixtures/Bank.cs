@@ -238,7 +238,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (Obstacle() is { } obstacle ? throw obstacle : _node?.QueryAsync(query))
+        (Obstacle() is { } obstacle ? throw obstacle : _node?.QueryAsync(query, consistency == ReadConsistency.Linearizable))
         ?? Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(_index), Machine.Query(query)));
 
     public void Dispose() => _meter.Dispose();

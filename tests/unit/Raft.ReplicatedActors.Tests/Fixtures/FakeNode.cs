@@ -78,6 +78,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public int Uncommitted => _uncommitted.Count;
 
+    /// <summary>The number of queries that clients have sent.</summary>
+    public int Queries { get; private set; }
+
     /// <summary>The effects that are not delivered. Whoever gets the contexts of the entries fills it.</summary>
     public Outbox Outbox { get; } = new();
 
@@ -131,9 +134,10 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         return command.Reply.Task;
     }
 
-    public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ReadOnlyMemory<byte> bytes)
+    public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ReadOnlyMemory<byte> bytes, bool isLinearizable = true)
     {
-        var query = new PendingQuery(this);
+        var query = new PendingQuery(this) { IsLinearizable = isLinearizable };
+        Queries++;
         _work.Enqueue(() =>
         {
             if (!_machine!.TryBeginQuery(bytes, query)) query.Answer(_machine.Query(bytes));
@@ -305,6 +309,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public TaskCompletionSource<Answered<ReadOnlyMemory<byte>>> Reply { get; } = new();
 
         public ClusterId Cluster => node.Cluster;
+
+        public bool IsLinearizable { get; init; }
 
         public void Answer(ReadOnlyMemory<byte> answer) =>
             node.Reply(() => Reply.SetResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(node.Log.Count), answer)));

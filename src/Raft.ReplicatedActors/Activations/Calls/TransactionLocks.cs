@@ -1,0 +1,58 @@
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// Gives actors to transactions, which keep them to their end (strict two-phase locking). In a deadlock the youngest one gives
+/// way. It keeps its age when it runs again, so each becomes the oldest in time. Used on the turn, for one term.
+/// </summary>
+/// <param name="scheduler">Runs the handlers.</param>
+/// <param name="wake">Makes an actor ask again for its next job.</param>
+internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activation> wake)
+{
+    /// <summary>A job starts at an actor that no transaction has.</summary>
+    public void OnStarting(ActorJob job)
+    {
+        if (job is { Inner: null, HasHandler: true, Handler.IsTransaction: true })
+            job.Transaction = new Transaction(job, job.Kind.AffinityKeyOf(job.Call.Name)!);
+        if (job.Transaction is not { } transaction) return;
+        transaction.Hold(job.Activation);
+        BreakCycles(transaction);
+    }
+
+    /// <summary>Call it when a transaction has begun to wait, or others for it. Any new cycle then leads through it.</summary>
+    public void BreakCycles(Transaction transaction)
+    {
+        while (transaction.Waiting.Count > 0 && YoungestInCycleOf(transaction) is { } youngest)
+        {
+            youngest.Yields = true;
+            Withdraw(youngest);
+        }
+    }
+
+    /// <summary>Fails the calls of a transaction that have not started.</summary>
+    public void Withdraw(Transaction transaction)
+    {
+        while (transaction.Waiting is [var call, ..])
+        {
+            scheduler.Answer(transaction.Take(call).Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
+            scheduler.Turns.Post(() => wake(call.Activation));
+        }
+    }
+
+    private static Transaction? YoungestInCycleOf(Transaction first)
+    {
+        var (open, seen) = (new Stack<(Transaction Last, Transaction Youngest)>([(first, first)]), new HashSet<Transaction>());
+        while (open.TryPop(out var path))
+        {
+            foreach (var next in path.Last.Blockers)
+            {
+                if (next == first) return path.Youngest;
+                if (seen.Add(next)) open.Push((next, next.Root.Number > path.Youngest.Root.Number ? next : path.Youngest));
+            }
+        }
+
+        return null;
+    }
+}

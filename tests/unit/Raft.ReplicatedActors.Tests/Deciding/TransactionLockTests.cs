@@ -1,0 +1,94 @@
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>Transactions of one affinity key that run at the same time.</summary>
+public sealed class TransactionLockTests : WorkerTests
+{
+    private readonly List<string> _runs = [];
+
+    public TransactionLockTests() => Now(Get("other").AskAsync(new Add(0)));
+
+    [Fact]
+    public void Those_of_different_actors_do_not_wait_for_each_other()
+    {
+        _ = MoveAsync("a", "b", Gate.Task);
+        Node.HoldsCommits = true;
+
+        _ = (MoveAsync("c", "d"), MoveAsync("e", "f"));
+
+        Assert.Equal(2, Node.Uncommitted);
+    }
+
+    [Fact]
+    public void In_a_deadlock_only_the_youngest_runs_again_and_nothing_is_logged()
+    {
+        Task<string>[] all = [MoveAsync("a", "b", Gate.Task), MoveAsync("b", "c", Gate.Task), MoveAsync("c", "a", Gate.Task)];
+
+        OpenGate();
+
+        Assert.All(all, one => Now(one));
+        Assert.Equal(("a b c c", 2, 2, 2), (string.Join(' ', _runs), CountOf("k/a"), CountOf("k/b"), CountOf("k/c")));
+        Assert.Empty(Bank.Failures);
+    }
+
+    [Fact]
+    public void A_run_that_gives_way_does_not_count_even_if_it_catches_that()
+    {
+        _ = MoveAsync("a", "b", Gate.Task);
+        var catching = Get("k/b").AskAsync(new WorkTogether(Script(async (state, context) =>
+        {
+            state.Count += await context.Get<Worker>("k/c").AskAsync(new Add(10));
+            return (await Record.ExceptionAsync(() => context.Get<Worker>("k/a").AskAsync(new Add(1))))?.Message ?? "done";
+        })));
+
+        OpenGate();
+
+        Assert.Equal(("done", 2, 11, 10), (Now(catching), CountOf("k/a"), CountOf("k/b"), CountOf("k/c")));
+    }
+
+    [Fact]
+    public void One_that_hangs_does_not_use_up_the_time_of_the_next()
+    {
+        var (stuck, next) = (MoveAsync("a", "b", Gate.Task), MoveAsync("c", "a"));
+
+        for (var i = 0; i < 11; i++) Pass(TimeSpan.FromSeconds(3));
+
+        Thrown<ActorFailedException>(stuck);
+        Assert.Equal("1", Now(next));
+    }
+
+    [Fact]
+    public void A_command_does_not_wait_for_all_transactions_that_come_after_it()
+    {
+        _ = MoveAsync("hot", "b", Gate.Task);
+        var command = Get("k/hot").AskAsync(new Add(0));
+        for (var i = 0; i < 30; i++) _ = MoveAsync($"{i}", "hot");
+
+        OpenGate();
+
+        Assert.Equal((9, 31), (Now(command), CountOf("k/hot")));
+    }
+
+    [Fact]
+    public void Many_among_few_actors_all_take_effect_once()
+    {
+        var random = new Random(1);
+        Task<string>[] all =
+            [.. Enumerable.Range(0, 300).Select(i => MoveAsync($"{i % 5}", $"{(i + random.Next(1, 5)) % 5}", Gate.Task))];
+
+        OpenGate();
+
+        Assert.All(all, one => Now(one));
+        Assert.Equal(600, Enumerable.Range(0, 5).Sum(i => CountOf($"k/{i}")));
+    }
+
+    private Task<string> MoveAsync(string from, string to, Task? first = null) =>
+        Get($"k/{from}").AskAsync(new WorkTogether(Script(async (state, context) =>
+        {
+            _runs.Add(from);
+            state.Count++;
+            await (first ?? Task.CompletedTask);
+            return $"{await context.Get<Worker>($"k/{to}").AskAsync(new Add(1))}";
+        })));
+}
