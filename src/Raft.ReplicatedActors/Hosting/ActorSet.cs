@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Workers;
@@ -16,6 +17,8 @@ internal sealed class ActorSet(NamedActors actors, ReplicatedActorsOptions optio
     private readonly WorkerRunner _runner = new(options.MaxHandlerThreads, Environment.FailFast);
 
     public override bool HasCalls => true;
+
+    public override bool AwaitsCommands => CallHold.CanCall(actors.Catalog);
 
     public override bool HasOptionalGroups { get; } = options.IsGroupsUnset;
 

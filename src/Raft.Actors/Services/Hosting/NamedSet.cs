@@ -13,6 +13,11 @@ internal abstract class NamedSet(string name)
     /// <summary>Whether a leader calls other groups while it decides.</summary>
     public virtual bool HasCalls => false;
 
+    /// <summary>
+    /// Whether one command can take several entries, so that even the snapshot of a sole group can have a part of it.
+    /// </summary>
+    public virtual bool AwaitsCommands => false;
+
     /// <summary>Whether the service may have only NAME-0, although the program names further groups.</summary>
     public virtual bool HasOptionalGroups => false;
 

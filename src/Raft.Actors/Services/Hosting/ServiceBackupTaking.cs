@@ -58,7 +58,8 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     {
         var (catalog, chosen) = await TakeCatalogAsync(cancellationToken).ConfigureAwait(false);
         if (chosen is null) return null;
-        var backups = isStale || chosen.Count < 2
+        var needsHold = chosen.Count > (groups.Runtime.Hosts.Keys.Any(set => set.AwaitsCommands) ? 0 : 1);
+        var backups = isStale || !needsHold
             ? await TakeAllAsync(chosen, cancellationToken).ConfigureAwait(false)
             : await TakeHeldAsync(chosen, drainTime, cancellationToken).ConfigureAwait(false);
         if (backups is null) return null;

@@ -91,11 +91,13 @@ public sealed class ClusterTests
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task A_backup_fails_and_names_the_actor_whose_handler_has_called_and_does_not_end()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_backup_fails_and_names_the_actor_whose_handler_has_called_and_does_not_end(int count)
     {
         var progress = new Progress();
-        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), progress, _ => { });
+        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), progress, actors => actors.Groups = count);
         await host.StartAsync();
         var actors = host.Services.GetRequiredService<IActorClient>();
         for (var i = 0; i < 8; i++) await actors.Get<Cart>($"cart {i}").AskAsync(new Add(0)).WaitAsync(Patience);
