@@ -33,13 +33,21 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
                 ? await history.ReadEndAsync(stop).ConfigureAwait(false)
                 : (new SegmentHeader(), 0);
             if (!IsOf(cut, header.Groups.Append(history.Mark.FirstGroup))) continue;
-            isSuccessor = true;
+            isSuccessor |= left == 0;
             if (history.WhyUnreadable is not null) break;
 
             // A history without a segment may be one that a copy has just claimed.
-            if (last == 0 && !Knows(history.Mark.Writers)) unused ??= new ArchiveEnd(history, header);
-            else if (!await IsOwnAsync(header, cut, stop).ConfigureAwait(false)) left = Math.Max(left, history.Number);
-            else return await ContinueAsync(history, header, last, stop).ConfigureAwait(false);
+            if (last == 0 && !Knows(history.Mark.Writers))
+            {
+                unused ??= new ArchiveEnd(history, header);
+                continue;
+            }
+
+            var isOwn = await IsOwnAsync(header, cut, stop).ConfigureAwait(false);
+            if (isOwn == true) return await ContinueAsync(history, header, last, stop).ConfigureAwait(false);
+
+            // A history with writes that this service lacks must not look replaced.
+            if (left == 0) (left, isSuccessor) = (history.Number, isOwn is null);
         }
 
         if (unused?.History.Number > left)
@@ -86,7 +94,8 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
     /// A copy of the service's disks has the same journals, and can have the same terms and indexes. So the logs must have the
     /// last archived entries, or a running process must know the header's writer.
     /// </summary>
-    private async Task<bool> IsOwnAsync(SegmentHeader header, ServiceCut cut, CancellationToken stop)
+    /// <returns>Null if nothing proves or refutes it.</returns>
+    private async Task<bool?> IsOwnAsync(SegmentHeader header, ServiceCut cut, CancellationToken stop)
     {
         bool IsBehind() => PairsOf(cut, header.Groups).Any(pair => pair.Now.Last.Index.Value < pair.Then.Last.Index);
         if (IsBehind()) cut = (await cuts.WaitAsync(service.Now, stop).ConfigureAwait(false))[^1];
@@ -108,7 +117,7 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         var answers = await service.First.PollAsync(new GetCommitPosition { Tags = tags.All }, _ => hasAll, stop)
             .ConfigureAwait(false);
         tags.Add(answers.SelectMany(one => one.Tags));
-        return hasAll || Knows(proofs);
+        return hasAll || Knows(proofs) ? true : null;
     }
 
     private async Task<ArchiveEnd> ContinueAsync(StoredHistory history, SegmentHeader header, long last, CancellationToken stop)

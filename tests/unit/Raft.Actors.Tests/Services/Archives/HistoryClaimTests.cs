@@ -41,7 +41,7 @@ public sealed class HistoryClaimTests
         _storage.Run(seconds: 60);
 
         Assert.Equal(["abx", "ab"], await HistoriesAsync());
-        Assert.Equal("ab", await _storage.RestoreAsync());
+        Assert.Contains("Several services", await _storage.RefusalAsync(), StringComparison.Ordinal);
         Assert.Contains("a copy of the disks", original.Warnings, StringComparison.Ordinal);
     }
 
