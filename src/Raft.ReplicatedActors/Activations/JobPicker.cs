@@ -52,10 +52,16 @@ internal sealed class JobPicker(
     private static ActorJob? NextOf(Transaction holder, Activation activation) =>
         holder.Waiting.Find(call => call.Activation == activation) is { } own ? holder.Take(own) : null;
 
-    private static void GiveBack(ActorJob job)
+    private static void GiveBack(ActorJob job) => GiveBack(job, isBrief: false);
+
+    /// <summary>
+    /// An empty redirect makes the client wait and send a new command, which is wrong for one that may have been applied.
+    /// </summary>
+    private static void GiveBack(ActorJob job, bool isBrief)
     {
         job.Host.Hold.Leave(job);
-        job.Command?.Overload();
+        if (isBrief && job.Command is { IsRepeated: false } command) Redirects.Send(new Redirect(), command.Refuse);
+        else job.Command?.Overload();
     }
 
     /// <summary>Removes the first jobs as long as they are put off, too early, or ticks of a timer that has stopped.</summary>
@@ -64,10 +70,11 @@ internal sealed class JobPicker(
     {
         while (queue.TryPeek(out var job))
         {
-            var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call) || sequencer.Commands.HoldsBack(job);
+            var isReserved = sequencer.Commands.HoldsBack(job);
+            var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call) || isReserved;
             var verdict = isUntimely ? Verdict.PutOff : sequencer.CrashLoopGuard.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
-            GiveBack(queue.Dequeue());
+            GiveBack(queue.Dequeue(), isBrief: isReserved);
             job.Timer?.Await();
             reminders.OnSettled(job, isApplied: false);
         }

@@ -25,8 +25,8 @@ internal sealed class SlotWait(SlotRetryOptions retry)
     {
         if (retry.Clock() - (_began ??= retry.Clock()) >= retry.Timeout)
             throw new RaftUnavailableException(
-                $"Actors are moving to another group, and have not arrived within {retry.Timeout.TotalMilliseconds} ms; this "
-                + "attempt changed nothing.");
+                $"Actors are moving to another group, and have not arrived within {retry.Timeout.TotalMilliseconds} ms, or they "
+                + "are being restored; this attempt changed nothing.");
         if (_pause < MaxPause) _pause *= 2;
         return retry.Pause(_pause, cancellationToken);
     }

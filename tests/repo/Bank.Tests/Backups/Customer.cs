@@ -61,9 +61,7 @@ internal sealed class Customer(int number, HttpClient http, IReadOnlyList<string
     public async Task SendAsync(HttpMethod method, string path, object? body, CancellationToken stop)
     {
         var key = $"{Guid.NewGuid()}";
-
-        // A restored actor refuses other commands until it has finished the one that was under way.
-        using var answer = await Eventually.GetAsync(AskAnyAsync, one => one.StatusCode != HttpStatusCode.TooManyRequests);
+        using var answer = await AskAnyAsync();
         Assert.True(answer.IsSuccessStatusCode, $"{path}: {answer.StatusCode} {await answer.Content.ReadAsStringAsync(stop)}");
 
         Task<HttpResponseMessage> AskAnyAsync() => ServiceProcesses.AgainAsync(

@@ -13,7 +13,7 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
     {
         var message = RestoreDuring(Transfer());
 
-        Thrown<OverloadedException>(Get("ann").AskAsync(new Add(5)));
+        Thrown<RaftUnavailableException>(Get("ann").AskAsync(new Add(5)));
         _ = Bank.DeliverAsync(message);
 
         Assert.Equal((6, 1, 1), (Now(Get("ann").AskAsync(new Add(5))), CountOf("from"), CountOf("to")));
@@ -32,7 +32,7 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
             })),
             unanswered: 2);
 
-        Thrown<OverloadedException>(Get("bob").AskAsync(new Add(5)));
+        Thrown<RaftUnavailableException>(Get("bob").AskAsync(new Add(5)));
         _ = Bank.DeliverAsync(message);
 
         Assert.Equal((1, 1, 1), (CountOf("bob"), CountOf("from"), CountOf("to")));
