@@ -51,6 +51,7 @@ internal sealed class SimulateOptions
         + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "
         + "archive, with automatic backups to a faulty store; "
+        + "transactions, which contend for a few actors; "
         + "or everything, which combines slots, placement and backups.");
 
     private readonly Option<bool> _adversary =
@@ -147,6 +148,7 @@ internal sealed class SimulateOptions
             ("group-count", () => UnsetGroups.Simulation.ToOptions().Workload),
             ("backups", () => Payments.Simulation.ToOptions().Workload),
             ("archive", () => Payments.Archived.ToOptions().Workload),
+            ("transactions", () => Sheets.Simulation.ToOptions().Workload),
             ("catalog", () => CatalogWorkload.Create),
             ("everything", () => Accounts.Everything),
         ];

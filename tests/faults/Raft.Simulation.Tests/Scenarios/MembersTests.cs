@@ -61,6 +61,40 @@ public sealed class MembersTests
         cluster.ExpectMembers("n1 n2", "n1 n2");
     }
 
+    [Fact]
+    public void The_read_of_a_learner_does_not_confirm_its_leader()
+    {
+        using var cluster = Led(seed: 1);
+        cluster.Drop<AppendAccepted>(from: "n4");
+        cluster.Announce("n4");
+        cluster.ChangeMembers("n1", MembersChange.Add(N4)).ExpectDone();
+        cluster.Announce("n4");
+        cluster.Heartbeat("n1");
+        cluster.ExpectMembers("n1", "n1 n2 n3", learners: "n4");
+        cluster.Isolate("n2 n3");
+
+        cluster.ReadByFollower("n4").ExpectUnderWay();
+
+        Assert.NotEmpty(cluster.Sent<RequestReadIndex>(from: "n4", to: "n1"));
+        Assert.Empty(cluster.Sent<ReadIndexGranted>(from: "n1", to: "n4"));
+    }
+
+    [Fact]
+    public void During_a_change_a_read_needs_a_majority_of_the_old_voters_too()
+    {
+        using var cluster = Led(seed: 1, nodes: 4);
+        cluster.Isolate("n3 n4");
+        cluster.ChangeMembers("n1", MembersChange.Remove(N4)).ExpectUnderWay();
+        cluster.ExpectMembers("n1 n2", "n1 n2 n3 | n1 n2 n3 n4");
+
+        var read = cluster.ReadByFollower("n2");
+
+        read.ExpectUnderWay();
+        cluster.Heal();
+        cluster.FinishChange("n1");
+        read.ExpectDone("");
+    }
+
     /// <summary>confchange_v1_remove_leader.txt: it commits its removal and hands over.</summary>
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]

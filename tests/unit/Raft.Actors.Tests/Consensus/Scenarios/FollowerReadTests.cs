@@ -143,6 +143,14 @@ public sealed class FollowerReadTests : RaftScenario
     }
 
     [Fact]
+    public void A_follower_that_awaits_its_readmission_does_not_confirm_its_leader()
+    {
+        var request = new RequestReadIndex(Cluster, N2.Id, new Term(EstablishedLeader()), ReadId: 7);
+        N2.Sends(request with { Journal = new JournalStamp(Number: 5, Position: 1, AwaitsReadmission: true) });
+        Assert.Empty(N2.TakeAll().OfType<ReadIndexGranted>());
+    }
+
+    [Fact]
     public void A_follower_that_is_behind_gives_back_a_query_that_can_go_to_the_leader()
     {
         FollowerOfN2();
