@@ -36,13 +36,13 @@ internal sealed class IndexCode(Shape shape)
     private readonly Queue<MemberInfo> _open = new();
     private readonly Queue<FieldInfo> _read = new();
     private readonly List<Type> _types = [];
+    private readonly List<Type> _filled = [];
 
     /// <summary>The types of the static fields that the code reads, such as a class of options.</summary>
     private readonly HashSet<Type> _shared = [];
 
     /// <summary>Whether the code calls .NET, which may call back into any object that it gets.</summary>
     private bool _callsOut;
-    private bool _fillsCollections;
     private StaticValues? _statics;
 
     /// <summary>Whether the code runs only to create a state, where it may use the date.</summary>
@@ -82,7 +82,8 @@ internal sealed class IndexCode(Shape shape)
         AddOpen();
         if (_read.FirstOrDefault(field => _shared.Contains(field.DeclaringType!) && IsSetting(field)) is { } setting)
             Outside ??= $"{setting.DeclaringType!.Name}.{Fields.NameOf(setting)}";
-        (_statics, _isCreating) = (new StaticValues([.. _read], _fillsCollections), true);
+        Outside ??= _read.Where(field => field.IsStatic).Select(StaticInputs.Of).FirstOrDefault(input => input is not null);
+        (_statics, _isCreating) = (new StaticValues([.. _read], [.. _filled]), true);
         for (var at = 0; at < _types.Count; AddOpen()) AddCallbacks(_types[at++]);
         foreach (var migration in migrations) Refer(migration);
         for (AddOpen(); _read.TryDequeue(out var field); AddOpen()) AddInitializers(field);
@@ -129,7 +130,8 @@ internal sealed class IndexCode(Shape shape)
         {
             var name = $"{owner?.Name}.{member.Name}";
             _callsOut |= !_isCreating && member is MethodInfo;
-            _fillsCollections |= member.Name is "Add" or "TryAdd" or "GetOrAdd" or "AddOrUpdate" or "set_Item";
+            if (member.Name is "Add" or "TryAdd" or "GetOrAdd" or "AddOrUpdate" or "set_Item" or "Enqueue" or "Push")
+                _filled.Add(owner!);
             MayVary |= Varying.Contains(name);
             if (!_isCreating && Varying.Contains(name)) Outside ??= name.Replace("get_", "", StringComparison.Ordinal);
             Add($"{name} {(member as MethodBase)?.GetParameters().Length}");
@@ -175,6 +177,7 @@ internal sealed class IndexCode(Shape shape)
     private void Add(Instruction instruction)
     {
         Add(instruction.Code.Name);
+        if (instruction.Code.Name!.Split('.')[0] is "stelem" or "ldelema") _filled.Add(typeof(Array));
         if (instruction.Member is { } member) Refer(member);
         else if (instruction.Code == OpCodes.Ldstr) Add(instruction.Method.Module.ResolveString(instruction.Operand));
         else if (instruction.Code.OperandType is OperandType.InlineType or OperandType.InlineTok) AddToken(instruction);

@@ -6,12 +6,12 @@ using Raft.ReplicatedActors.States;
 namespace Raft.ReplicatedActors.Indexes;
 
 /// <summary>
-/// Describes the static data that an indexed member reads, such as a rate from the configuration, in the same way in each
+/// Describes the static data that an indexed member reads, such as a table that the start fills, in the same way in each
 /// process.
 /// </summary>
 /// <param name="read">The fields that its code reads.</param>
-/// <param name="hasCaches">Whether that code fills collections, whose contents then differ between processes.</param>
-internal sealed class StaticValues(IReadOnlyList<FieldInfo> read, bool hasCaches)
+/// <param name="filled">The types of the collections that it writes. Those caches differ between processes.</param>
+internal sealed class StaticValues(IReadOnlyList<FieldInfo> read, IReadOnlyList<Type> filled)
 {
     private const int MaxDepth = 5;
 
@@ -26,8 +26,11 @@ internal sealed class StaticValues(IReadOnlyList<FieldInfo> read, bool hasCaches
         if (OrderedType.Of(type) is { } ordered) return ordered.KeyOf(value);
         if (value is IEnumerable items && type.GetInterface(typeof(IReadOnlyCollection<>).Name) is not null)
         {
-            var texts = hasCaches ? [] : items.Cast<object?>().Select(item => TextOf(item, depth - 1));
-            return $"[{string.Join(',', value is IList ? texts : texts.Order(StringComparer.Ordinal))}]";
+            // Even the order of an array may come from hash codes.
+            var texts = filled.Any(cache => cache.IsInstanceOfType(value))
+                ? []
+                : items.Cast<object?>().Select(item => TextOf(item, depth - 1));
+            return $"[{string.Join(',', texts.Order(StringComparer.Ordinal))}]";
         }
 
         var fields = type.IsValueType && Fields.IsOfDotNet(type) && type.IsGenericType

@@ -57,7 +57,8 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
             foreach (var (_, page, here) in pages) page.Covered.Add(here.Select(range => range.ToSpan()));
             if (pages.TrueForAll(one => one.Answer.IndexId == pages[0].Answer.IndexId))
                 return new CoveredPages { Pages = { pages.Select(one => one.Answer) } };
-            var why = $"A deploy changes the index {search.Kind}.{search.Index}, and has not reached all leaders yet.";
+            var why = $"A deploy changes the index {search.Kind}.{search.Index}, and has not reached all leaders yet; or "
+                + "static data that it reads differs between their processes.";
             await WaitAsync(began, why, stop).ConfigureAwait(false);
         }
     }

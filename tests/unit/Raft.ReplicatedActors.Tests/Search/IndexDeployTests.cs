@@ -108,6 +108,10 @@ public sealed class IndexDeployTests
     }
 
     [Fact]
+    public void An_index_whose_static_data_comes_from_a_setting_is_refused() => Fails.With<ActorDefinitionException>(
+        "Environment.GetEnvironmentVariable (in the static initializer of Regional)", () => _first.Deploy<Regional>());
+
+    [Fact]
     public void An_index_that_reads_shared_options_is_refused() =>
         Fails.With<ActorDefinitionException>("depends on Rates.Tax", () => _first.Deploy<Taxed>());
 
@@ -293,6 +297,13 @@ public sealed class IndexDeployTests
 
     [StateVersion(2)]
     internal sealed record Migrated([Indexed] int Tenths = 0);
+
+    private sealed record Regional(int Size)
+    {
+        private static readonly Lazy<string?> Region = new(() => Environment.GetEnvironmentVariable("REGION"));
+
+        [Indexed] public string Label => $"{Region.Value} {Size}";
+    }
 
     private sealed record Vips(int Size)
     {
