@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 
@@ -30,6 +31,15 @@ internal readonly record struct CollectionHandle(string Id, string Keys, long Fi
             : null;
 
     public static bool MayBeIn(ReadOnlySpan<byte> state) => state.IndexOf(Start) >= 0;
+
+    /// <summary>Returns JSON with null in place of its handles, which differ even between equal collections.</summary>
+    public static string Without(JsonElement value)
+    {
+        var text = JsonMarshal.GetRawUtf8Value(value);
+        if (!MayBeIn(text)) return value.GetRawText();
+        Action<Utf8JsonWriter> blank = json => json.WriteNullValue();
+        return Encoding.UTF8.GetString(Replace(text, In(text, _ => true).Select(one => (one.Place, blank))).Span);
+    }
 
     /// <summary>
     /// Finds the handles in a state, also in members that this build does not know. A user's text may look like one, so only

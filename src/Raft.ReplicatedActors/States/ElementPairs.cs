@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -54,15 +55,20 @@ internal static class ElementPairs
     {
         var pairs = new Pairs(known.Length, written.Length);
         pairs.AtSamePosition(i => IsSame(known[i], written[i]));
-        var byText = pairs.FreeSources.GroupBy(i => known[i].GetRawText())
-            .ToDictionary(text => text.Key, text => new Queue<int>(text));
-        foreach (var i in pairs.FreeTargets)
-        {
-            if (byText.TryGetValue(written[i].GetRawText(), out var equal) && equal.TryDequeue(out var old)) pairs.Add(old, i);
-        }
-
+        PairBy(element => element.GetRawText());
+        PairBy(CollectionHandle.Without);
         pairs.AtSamePosition(i => KeyOf(known[i], contracts) == KeyOf(written[i], contracts));
         return pairs.Sources;
+
+        void PairBy(Func<JsonElement, string> textOf)
+        {
+            var byText = pairs.FreeSources.GroupBy(i => textOf(known[i]))
+                .ToDictionary(text => text.Key, text => new Queue<int>(text));
+            foreach (var i in pairs.FreeTargets)
+            {
+                if (byText.TryGetValue(textOf(written[i]), out var equal) && equal.TryDequeue(out var old)) pairs.Add(old, i);
+            }
+        }
     }
 
     /// <summary>Whether the plain values that both have are equal.</summary>
@@ -77,7 +83,8 @@ internal static class ElementPairs
 
     public static string KeyOf(JsonElement element, JsonContracts contracts) => element.ValueKind == JsonValueKind.Object
         ? element.EnumerateObject().Where(member => !contracts.IsDiscriminator(member.Name))
-            .Select(member => member.Value.GetRawText()).FirstOrDefault("")
+            .Select(member => member.Value.GetRawText())
+            .FirstOrDefault(text => CollectionHandle.Parse(text.Trim('"')) is null, "")
         : "";
 
     /// <summary>Pairs the positions of two lists, each at most once.</summary>

@@ -27,10 +27,16 @@ internal sealed class CollectionOrigins
 
     private static IEnumerable<(string Place, JsonElement Value)> PartsOf(JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Array => value.EnumerateArray().Select((item, index) => ($"{index}", item)),
+        JsonValueKind.Array => value.EnumerateArray().GroupBy(MarkOf)
+            .SelectMany(same => same.Select((item, index) => ($"{index} of {same.Count()} {same.Key}", item))),
         JsonValueKind.Object => value.EnumerateObject().Select(member => (member.Name, member.Value)),
         _ => [],
     };
+
+    /// <summary>An element of a list may have moved, so its first plain value stands for its place.</summary>
+    private static string MarkOf(JsonElement item) => item.ValueKind != JsonValueKind.Object ? "" : item.EnumerateObject()
+        .Where(one => one.Value.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object) && IdOf(one.Value) is null)
+        .Where(one => !one.Name.StartsWith('$')).Select(one => one.Value.GetRawText()).FirstOrDefault("");
 
     private void Compare(JsonElement former, JsonElement now)
     {

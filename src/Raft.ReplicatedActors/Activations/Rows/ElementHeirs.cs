@@ -27,7 +27,7 @@ internal sealed class ElementHeirs(StateCodec codec)
 
     /// <summary>The bytes of the elements that were written without having been read, and what the others have kept.</summary>
     private readonly HashSet<ByteString> _new = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<ReadOnlyMemory<byte>> _kept = [];
+    private readonly Dictionary<ByteString, ReadOnlyMemory<byte>> _kept = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>A row without a key is from an ordinary collection, and has an index if that is a list.</summary>
     public void OnRead<T>(ElementRow row, ulong shape, T element, object? unknown, int? index = null)
@@ -46,7 +46,7 @@ internal sealed class ElementHeirs(StateCodec codec)
     {
         if (element is not null) unknown = _read.GetValueOrDefault(element, unknown);
         var value = UnsafeByteOperations.UnsafeWrap(codec.WriteState(element, unknown));
-        if (unknown is UnknownMembers members) _kept.Add(members.Stored);
+        if (unknown is UnknownMembers members) _kept[value] = members.Stored;
         else if (element is not null && !_read.ContainsKey(element)) _new.Add(value);
         return value;
     }
@@ -59,11 +59,14 @@ internal sealed class ElementHeirs(StateCodec codec)
     {
         if (_new.Count == 0 || _legacies.Count == 0) return;
         var (former, now, origins) = (HandlesIn(before.Span), HandlesIn(after.Span), new CollectionOrigins(before, after));
-        var (keys, moved) = (changes.Rows.Select(row => row.Key).ToHashSet(), changes.Rows.Select(row => row.Value).ToHashSet());
-        var dropped = _legacies.Values
+        var (keys, moved) = (changes.Rows.Select(row => row.Key).ToHashSet(), changes.Rows.ToLookup(row => row.Value, IdOf));
+        var kept = changes.Rows.Where(row => _kept.ContainsKey(row.Value)).ToLookup(row => _kept[row.Value], IdOf);
+
+        // Reading an element again takes note of the collections within it.
+        var dropped = _legacies.Values.ToArray()
             .Where(one => one.Row.Key.Length == 0
                 || (former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || !now.ContainsKey(IdOf(one.Row)))))
-            .Where(one => !_kept.Contains(one.Members.Stored) && !moved.Contains(one.Row.Value))
+            .Where(one => !kept[one.Members.Stored].Concat(moved[one.Row.Value]).Any(id => origins.Had(id, one.Row)))
             .ToDictionary(one => one, one => one.Known());
 
         Pair((row, known, handles) => Encoding.UTF8.GetString(known.Span) + PlaceOf(row, known, handles));

@@ -81,9 +81,10 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     public object? Adopt<T>(T element, ElementRow row, int? index)
     {
         // A collection within an element becomes a part of its row, also in a member that this build lacks.
-        if (actor?.Rows?.Bytes <= InlinedRows.MaxBytes && HandlesIn(row) is [_, ..] own)
-            row.Value = UnsafeByteOperations.UnsafeWrap(CollectionHandle.Replace(row.Value.Span, own.Select(Inlined)));
-        _codec.ReadState<T>(row.Value.Memory, out var unknown);
+        var whole = actor?.Rows?.Bytes <= InlinedRows.MaxBytes && HandlesIn(row) is [_, ..] own
+            ? CollectionHandle.Replace(row.Value.Span, own.Select(Inlined))
+            : row.Value.Memory;
+        _codec.ReadState<T>(whole, out var unknown);
         if (unknown is not UnknownMembers members) return unknown;
         UnknownNames?.UnionWith(members.Names);
         (_heirs ??= new ElementHeirs(_codec)).OnRead(row, ShapeOf<T>().Id, element, unknown, index);

@@ -16,7 +16,7 @@ internal static class ReplicatedActorsArrows
         ("Collections", [Arrows.Root, "Protocol", "Ordering"]),
         ("Search", [Arrows.Root, "Protocol", "Typed", "Ordering"]),
         ("Projections", [Arrows.Root]),
-        ("States", [Arrows.Root, "Typed", "Collections"]),
+        ("States", [Arrows.Root, "Protocol", "Typed", "Collections"]),
         ("Shapes", [Arrows.Root, "Protocol", "Typed", "Collections", "States"]),
         ("Indexes", [Arrows.Root, "Protocol", "Ordering", "Search", "States", "Shapes"]),
         ("Events", [Arrows.Root, "Protocol", "Shapes"]),

@@ -132,6 +132,19 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void Members_that_a_build_lacks_stay_with_an_owner_that_moves_while_its_collection_is_copied()
+    {
+        var things = new Things<Plain<SignedPage>>();
+        things.Change("a", state => state.Lines = [new(1, [new("x", "ann")], "A"), new(2, [new("x", "bob")], "B")]);
+        var older = things.Deploy<Plain<Page>>();
+
+        older.Change("a", state => state.Lines = [new(2, [.. state.Lines[1].Lines.Select(line => line with { })])]);
+
+        var signers = older.Deploy<Plain<SignedPage>>().Read("a", state => state.Lines[0].By + state.Lines[0].Lines[0].By);
+        Assert.Equal("\"Bbob\"", signers);
+    }
+
+    [Fact]
     public void A_build_that_would_misread_the_elements_says_so_and_neither_reads_nor_adds_any()
     {
         var next = WithLine().Deploy<Rows<NumberLine>>();
@@ -324,4 +337,8 @@ public sealed class CollectionDeployTests
         public StoredList<Line> Kept { get; init; } = [];
         public StoredList<int> Lengths { get; init; } = [];
     }
+
+    private sealed record Page(int Number, StoredList<Line> Lines);
+
+    private sealed record SignedPage(int Number, StoredList<SignedLine> Lines, string? By);
 }
