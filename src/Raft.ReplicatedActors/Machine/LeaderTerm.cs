@@ -53,7 +53,7 @@ internal sealed class LeaderTerm
         OnReadersChanged();
         Indexes.Review();
         _sweeper.Begin();
-        Sequencer.Commands.Resume();
+        Sequencer.Commands.Resume(isNewTerm: true);
         if (!Sequencer.IsDrill) _scheduler.Host.OnLeading(() => !_isOver);
     }
 
@@ -69,7 +69,7 @@ internal sealed class LeaderTerm
         Gate.OnArrived();
         Moves.OnArrived();
         Indexes.OnArrived();
-        Sequencer.Commands.Resume();
+        Sequencer.Commands.Resume(isNewTerm: false);
         _sweeper.Begin();
     }
 

@@ -18,6 +18,9 @@ internal sealed class CommandKeeper(
     /// <summary>A command that has not run in a whole interval counts as given up by its sender.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long an actor stays reserved after a failover. A sender that is alive has come again by then.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
+
     private readonly OpenCommands _open = store.Calls.Open;
     private readonly Dictionary<long, Action<bool>> _unsettled = [];
     private readonly Dictionary<ByteString, ActorJob> _running = [];
@@ -25,6 +28,9 @@ internal sealed class CommandKeeper(
 
     /// <summary>The commands for which each actor is reserved.</summary>
     private readonly Dictionary<string, List<ByteString>> _reserved = [];
+
+    /// <summary>Those for which it was, even if they have not come.</summary>
+    private readonly Dictionary<string, List<ByteString>> _interrupted = [];
 
     private HashSet<ByteString> _idle = [];
     private IDisposable? _timer;
@@ -45,6 +51,10 @@ internal sealed class CommandKeeper(
 
         var opened = new OpenCommand { Id = id, Slot = job.Slot, Actor = job.Key, Revision = job.Before?.Revision ?? 0 };
         (opened.Group, opened.Cluster) = (scheduler.Host.Group ?? 0, leader.Cluster.Value);
+
+        // An interrupted command of the actor may have the same revision, but only the newest can be finished.
+        foreach (var former in _interrupted.Remove(job.Key, out var ids) ? ids.Where(other => other != id) : [])
+            sequencer.Append(new Decision { Closed = former });
         if (isOfClient) AddCommand(opened, job);
         _idle.Remove(id);
         (_running[id], _unsettled[sequencer.Append(new Decision { Opened = opened })]) = (job, onSettled);
@@ -65,15 +75,19 @@ internal sealed class CommandKeeper(
     }
 
     /// <summary>The term has begun, or actors have arrived: some commands may be from before a restore.</summary>
-    public void Resume()
+    public void Resume(bool isNewTerm)
     {
         if (sequencer.IsDrill || _open.Count == 0) return;
-        foreach (var command in _open.All.Where(one => IsForeign(one) && _resuming.Add(one.Id)).ToArray())
+        foreach (var command in _open.All.Where(one => (isNewTerm || IsForeign(one)) && !_resuming.Contains(one.Id)).ToArray())
         {
-            if (command.Revision == (store.Actors.Find(command.Actor)?.Revision ?? 0))
-                _reserved[command.Actor] = [.. _reserved.GetValueOrDefault(command.Actor) ?? [], command.Id];
-            if (command.Command.IsEmpty) _resuming.Remove(command.Id);
-            else scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(() => Release(command)));
+            // A command that was given up must not overwrite a later one.
+            if (command.Revision != (store.Actors.Find(command.Actor)?.Revision ?? 0)) continue;
+            _reserved[command.Actor] = [.. _reserved.GetValueOrDefault(command.Actor) ?? [], command.Id];
+            _interrupted[command.Actor] = [.. _reserved[command.Actor]];
+            void ReleaseSoon() => scheduler.Turns.Schedule(Grace, () => Release(command));
+            if (!IsForeign(command)) ReleaseSoon();
+            else if (!command.Command.IsEmpty && _resuming.Add(command.Id))
+                scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(ReleaseSoon));
         }
 
         _timer ??= scheduler.Turns.Schedule(Interval, DropIdle);

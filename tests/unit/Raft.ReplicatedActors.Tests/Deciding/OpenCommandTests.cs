@@ -55,6 +55,26 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
         Assert.Equal(count, Now(transaction));
     }
 
+    [Theory]
+    [InlineData("nothing", 1)]
+    [InlineData("a change", 0)]
+    [InlineData("another half", 1)]
+    public void After_a_failover_its_actor_waits_briefly_and_a_restore_never_runs_it_after_a_later_one(string later, int resumed)
+    {
+        _ = Get("ann").AskAsync(Transfer());
+        Node.ForgetLastCommand();
+        Node.FailOver();
+        Thrown<RaftUnavailableException>(Get("ann").AskAsync(new Add(5)));
+        Pass(TimeSpan.FromSeconds(2));
+        if (later == "a change") Now(Get("ann").AskAsync(new Add(5)));
+        if (later == "another half") _ = Get("ann").AskAsync(Transfer());
+
+        Node.Cluster = new ClusterId("restored");
+        Bank.Restart();
+
+        Assert.Equal(resumed, Bank.Resumed.Count);
+    }
+
     [Fact]
     public void A_group_gives_no_point_until_the_handlers_from_before_its_upgrade_have_ended()
     {

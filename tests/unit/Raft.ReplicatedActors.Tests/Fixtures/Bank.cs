@@ -66,6 +66,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
             IsArchived = isArchived,
+            Resume = (command, _, _) => Resumed.Add(command),
             Report = Reports.Add,
             Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
@@ -101,6 +102,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public CallHold Hold => _host.Hold;
 
     public List<Receipt> Receipts { get; } = [];
+
+    /// <summary>The commands that leaders want sent again after a restore.</summary>
+    public List<OpenCommand> Resumed { get; } = [];
 
     /// <summary>What former leaders want to tell the group. A crash loses it, so only a test passes it on.</summary>
     public List<ActorCommand> Reports { get; } = [];
