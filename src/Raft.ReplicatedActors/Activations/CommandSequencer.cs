@@ -314,7 +314,7 @@ internal sealed class CommandSequencer
     {
         var transaction = job.Transaction;
         if (transaction?.Root == job) _locks.Withdraw(transaction);
-        if (transaction is { Yields: true } && job is { Inner: null, IsAbandoned: false })
+        if (transaction is { Yields: true } && job.Inner is null)
         {
             Repeat(job);
             return;

@@ -41,7 +41,17 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
         using var span = started.Span;
         if (span is not null) query.Trace = Spans.ParentOf(span).Value;
         job.Scheduler.Turns.Post(() => begin(query, inner));
-        var outcome = await inner.Task.WaitAsync(stop).ConfigureAwait(true);
+        var endPause = job.Host.Runner.BeginPause();
+        Outcome? outcome;
+        try
+        {
+            outcome = await inner.Task.WaitAsync(stop).ConfigureAwait(true);
+        }
+        finally
+        {
+            endPause();
+        }
+
         if (outcome is null or { Setback: Setback.Unsupported }) return null;
         meter.End(started, outcome.HasResult ? null : outcome.ToException());
         return outcome;

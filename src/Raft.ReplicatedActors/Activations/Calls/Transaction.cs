@@ -38,6 +38,9 @@ internal sealed class Transaction(ActorJob root, string key)
     public IEnumerable<Transaction> Blockers =>
         Waiting.Select(call => call.Activation.Holder).OfType<Transaction>().Where(other => other != this);
 
+    /// <summary>Whether it waits for an actor that works for others.</summary>
+    public bool IsHeldUp => Waiting.Exists(call => call.Activation.Holder != this);
+
     /// <summary>
     /// Whether it gives way in a deadlock: nothing of this run counts, and its command runs again. Thread-safe.
     /// </summary>

@@ -11,6 +11,9 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <param name="wake">Makes an actor ask again for its next job.</param>
 internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activation> wake)
 {
+    /// <summary>How long a run that gives way may take to end. Its handler may catch that, or wait for something else.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
+
     /// <summary>A job starts at an actor that no transaction has.</summary>
     public void OnStarting(ActorJob job)
     {
@@ -28,6 +31,7 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
         {
             youngest.Yields = true;
             Withdraw(youngest);
+            scheduler.Turns.Schedule(Grace, () => youngest.Root.Abandon(Transaction.Ended));
         }
     }
 

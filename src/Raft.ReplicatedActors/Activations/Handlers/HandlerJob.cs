@@ -270,7 +270,7 @@ internal abstract class HandlerJob(
     /// <summary>An abandoned handler is reported as that.</summary>
     public void ReportLate(string why)
     {
-        if (!IsAbandoned && !Interlocked.Exchange(ref _hasReportedLate, true))
+        if (!IsAbandoned && Transaction is not { Yields: true } && !Interlocked.Exchange(ref _hasReportedLate, true))
             OnLateWork(LateWork.Here($"{call.Kind}.{Signature} has left work running. {why}"));
     }
 

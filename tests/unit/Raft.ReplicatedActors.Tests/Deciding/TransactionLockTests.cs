@@ -48,6 +48,21 @@ public sealed class TransactionLockTests : WorkerTests
     }
 
     [Fact]
+    public void A_run_that_gives_way_but_does_not_end_loses_its_actors()
+    {
+        var older = MoveAsync("a", "b", Gate.Task);
+        var stubborn = Get("k/b").AskAsync(new WorkTogether(Script(async (_, context) =>
+            await Record.ExceptionAsync(() => context.Get<Worker>("k/a").AskAsync(new Add(1))) is null
+                ? "done"
+                : await new TaskCompletionSource<string>().Task)));
+
+        OpenGate();
+        Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(("1", "done"), (Now(older), Now(stubborn)));
+    }
+
+    [Fact]
     public void One_that_hangs_does_not_use_up_the_time_of_the_next()
     {
         var (stuck, next) = (MoveAsync("a", "b", Gate.Task), MoveAsync("c", "a"));
