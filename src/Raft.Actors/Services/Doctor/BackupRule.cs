@@ -42,7 +42,8 @@ internal static class BackupRule
         return Subject.Report(
             backup.Age > ProblemAge ? Severity.Problem : Severity.Warning,
             $"{what} {backup.Problem}".TrimEnd(),
-            "Check that all groups have a leader, and that all nodes can write to the address; a large base also takes time. The "
-            + "nodes keep trying, so delete nothing there. Until then, raft backup writes a file.");
+            "Check that all groups have a leader, and that all nodes can read, write and delete at the address; a large base "
+            + "also takes time. The nodes keep trying, so add space instead of deleting objects. Until then, raft backup writes "
+            + "a file.");
     }
 }

@@ -73,7 +73,10 @@ internal sealed class ServiceBackups
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
-            throw new RaftConfigurationException($"This node is empty, and has not restored its backups. {e.Message}", e);
+            throw new RaftConfigurationException(
+                $"This node is empty, and has not restored its backups. {e.Message} To use raft restore, first delete what this "
+                + "start has left in its data folder.",
+                e);
         }
     }
 
@@ -138,7 +141,9 @@ internal sealed class ServiceBackups
         // The former service may have added points while it stopped.
         var contents = await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false);
         var plan = await contents.FindAsync(at: null, history: null, _stopping).ConfigureAwait(false);
-        _service.Log.Warning("{Node} restores the state of {Date}.", _service.Self, HistoryContents.TextOf(plan.Point.Date));
+        _service.Log.Warning(
+            "{Node} restores the state of {Date} from history {History}.",
+            _service.Self, HistoryContents.TextOf(plan.Point.Date), plan.History.Number);
         var journals = new OfflineJournals(_system, _service.Self);
         var groups = journals.WithConfiguredIds(await plan.ReadGroupsAsync(_stopping).ConfigureAwait(false));
         var cluster = new ClusterRecovery(groups[0].IdIn(JournalImport.NewClusterId()), others);

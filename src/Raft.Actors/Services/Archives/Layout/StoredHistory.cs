@@ -15,6 +15,9 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
         : mark.KeyId.Length == 0 ? $"History {Number} is not encrypted: leave the key out."
         : $"History {Number} is encrypted, and needs {(bucket.KeyId.Length == 0 ? "its" : "another")} key.";
 
+    /// <summary>Whether its service has taken the place of another history's.</summary>
+    public bool Succeeds(StoredHistory other) => mark.IsSuccessor && other.Number < Number && !mark.Others.Contains(other.Number);
+
     /// <summary>Returns all histories at an address, the oldest first.</summary>
     public static async Task<List<StoredHistory>> ListAsync(Bucket bucket, CancellationToken stop)
     {

@@ -39,8 +39,8 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
             throw new InvalidDataException($"{address} has no backups{(history is null ? "" : $" in history {history}")}.");
 
         var begun = named.FindAll(one => one.History.Mark.Began <= date || one.From <= date);
-        bool IsReplaced(HistoryContents one) => begun.Exists(other => other.History.Number > one.History.Number
-            && other.History.Mark is { IsSuccessor: true } mark && mark.Began >= one.To);
+        bool IsReplaced(HistoryContents one) =>
+            begun.Exists(other => other.History.Succeeds(one.History) && other.History.Mark.Began >= one.To);
         var meant = begun.FindAll(one => !IsReplaced(one));
         if (meant is [{ History.WhyUnreadable: { } why }] && begun.FindLast(one => one.History.WhyUnreadable is null) is { } old)
             throw new InvalidDataException(

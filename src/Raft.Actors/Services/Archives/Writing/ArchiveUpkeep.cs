@@ -14,7 +14,11 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
+    /// <summary>Until an idle service has noticed a new history, a restore may take that for its successor.</summary>
+    private static readonly TimeSpan RivalInterval = TimeSpan.FromSeconds(5);
+
     private TimeSpan _auditedAt;
+    private TimeSpan _lookedAt;
     private (int History, long Oldest, long Newest) _pruned;
 
     public async Task AuditAsync(CancellationToken stop)
@@ -22,7 +26,7 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         if (state.End is not { } end || !end.Header.BaseSets().Any()) return;
         var isNew = state.Audit is not { } last || last.Of.History.Number != end.History.Number
             || last.Of.Header.Current?.Generation != end.Header.Current?.Generation;
-        if (!isNew && service.Now - _auditedAt < Interval) return;
+        if (!isNew && service.Now - _auditedAt < Interval && !await HasNewRivalAsync(end, stop).ConfigureAwait(false)) return;
 
         var all = await StoredHistory.ListAsync(end.History.Bucket, stop).ConfigureAwait(false);
         var lost = all.Exists(one => one.Mark.Equals(end.History.Mark))
@@ -58,6 +62,16 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         }
 
         _pruned = (history.Number, oldest, kept[^1]);
+    }
+
+    private async Task<bool> HasNewRivalAsync(ArchiveEnd end, CancellationToken stop)
+    {
+        if (service.Now - _lookedAt < RivalInterval) return false;
+        var newest = state.Audit?.Rival?.Number ?? end.History.Number;
+        var isFound = await end.History.Bucket.ListAsync(ObjectNames.Marks, stop)
+            .AnyAsync(mark => ObjectNames.HistoryOf(mark.Name) > newest, stop).ConfigureAwait(false);
+        _lookedAt = service.Now;
+        return isFound;
     }
 
     private static async Task<string?> FindLostAsync(ArchiveEnd end, CancellationToken stop)

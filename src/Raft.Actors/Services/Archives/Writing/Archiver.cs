@@ -67,7 +67,8 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             (upkeep.AuditAsync, CutInterval), (upkeep.PruneAsync, CutInterval),
         ];
         var problems = new string?[parts.Length];
-        foreach (var (at, (step, pause)) in parts.Index()) _ = RepeatAsync(step, pause, why => problems[at] = why, term.Token);
+        foreach (var (at, (step, pause)) in parts.Index())
+            _ = RepeatAsync(step, pause, why => Note(problems, at, why), term.Token);
 
         // If a base ended with the leadership, a large one might never be finished.
         for (var (busyAt, leads) = (service.Now, true); ; leads = await LeadsAsync(stop).ConfigureAwait(false))
@@ -99,7 +100,6 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             try
             {
                 await step(stop).ConfigureAwait(false);
-                if (isLogged) service.Log.Info("The backups to {Address} work again.", bucket.Address);
                 (failedAt, isLogged) = (null, false);
                 report(null);
                 if (pause > TimeSpan.Zero) await service.PauseAsync(pause, stop).ConfigureAwait(false);
@@ -117,6 +117,12 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
                 await service.PauseAsync(Tick + (lasted / 8 < MaxPause ? lasted / 8 : MaxPause), stop).ConfigureAwait(false);
             }
         }
+    }
+
+    private void Note(string?[] problems, int part, string? why)
+    {
+        if (Interlocked.Exchange(ref problems[part], why) is not null && Array.TrueForAll(problems, one => one is null))
+            service.Log.Info("The backups to {Address} work again.", bucket.Address);
     }
 
     private void Report(ArchiveState state, string?[] problems, CancellationToken stop)

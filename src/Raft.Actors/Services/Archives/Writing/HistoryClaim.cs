@@ -27,13 +27,14 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         var all = await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false);
         var cut = (await cuts.WaitAsync(TimeSpan.MinValue, stop).ConfigureAwait(false))[^1];
         var (isSuccessor, left, unused) = (cut.Groups[0].Leader.Term.Value >= Term.HistoryGap, 0, default(ArchiveEnd));
+        StoredHistory? own = null;
         foreach (var history in Enumerable.Reverse(all).Where(one => one.Mark.FirstGroup is not null))
         {
             var (header, last) = history.WhyUnreadable is null
                 ? await history.ReadEndAsync(stop).ConfigureAwait(false)
                 : (new SegmentHeader(), 0);
             if (!IsOf(cut, header.Groups.Append(history.Mark.FirstGroup))) continue;
-            isSuccessor |= left == 0;
+            (isSuccessor, own) = (isSuccessor || left == 0, own ?? history);
             if (history.WhyUnreadable is not null) break;
 
             // A history without a segment may be one that a copy has just claimed.
@@ -57,15 +58,16 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
                 "History {History} at {Address} does not end in this service's log, so a new one begins. Either a copy of the "
                 + "disks was started, or all nodes have restarted after a gap. Give a copy another address.",
                 left, bucket.Address);
-        return await ClaimAsync(all, cut, isSuccessor, stop).ConfigureAwait(false);
+        var others = all.Where(one => own is not null && one != own && !own.Succeeds(one)).Select(one => one.Number);
+        return await ClaimAsync(all, cut, new() { IsSuccessor = isSuccessor, Others = { others } }, stop).ConfigureAwait(false);
     }
 
-    private async Task<ArchiveEnd?> ClaimAsync(List<StoredHistory> all, ServiceCut cut, bool isSuccessor, CancellationToken stop)
+    private async Task<ArchiveEnd?> ClaimAsync(List<StoredHistory> all, ServiceCut cut, HistoryMark mark, CancellationToken stop)
     {
         if (bucket.KeyId.Length == 0 && all.Exists(one => one.Mark.KeyId.Length > 0))
             throw new IOException(
                 $"{bucket.Address} has encrypted backups, and this node has no key. Set it, or another address.");
-        var mark = new HistoryMark { KeyId = bucket.KeyId, IsSuccessor = isSuccessor, FirstGroup = cut.Groups[0].Identity() };
+        (mark.KeyId, mark.FirstGroup) = (bucket.KeyId, cut.Groups[0].Identity());
         (mark.Number, mark.Began) = ((all.LastOrDefault()?.Number ?? 0) + 1, service.UtcNow.ToUnixTimeMilliseconds());
         mark.IsOfNodeProgram = isOfNodeProgram;
         mark.Writers.Add(tags.Writers);

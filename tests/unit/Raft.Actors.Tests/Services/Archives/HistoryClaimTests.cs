@@ -99,6 +99,29 @@ public sealed class HistoryClaimTests
     }
 
     [Fact]
+    public async Task A_new_key_replaces_only_the_history_of_its_own_service()
+    {
+        Start("abc").Kill();
+        Start("a").Kill();
+
+        new FakeService(_storage, "a") { Options = { Key = "new" } }.Start();
+
+        var refused = await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(key: "new"));
+        Assert.Contains("Several services", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_idle_service_shows_within_seconds_that_a_successor_has_not_replaced_it()
+    {
+        Start("a");
+
+        new FakeService(_storage, "abcd") { Dropped = 3 }.Start().Kill();
+        _storage.Run(seconds: 8);
+
+        Assert.Contains("Several services", await _storage.RefusalAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_node_without_a_key_writes_nothing_to_an_encrypted_address()
     {
         new FakeService(_storage, "a") { Options = { Key = "old" } }.Start().Kill();
