@@ -10,6 +10,7 @@ internal sealed class CollectionOrigins
 
     /// <summary>The id of a collection, with the id of the former one or the text of each element of an ordinary one.</summary>
     private readonly HashSet<(string Id, string Former)> _pairs = [];
+    private readonly HashSet<string> _replaced = [];
 
     public CollectionOrigins(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
@@ -21,6 +22,9 @@ internal sealed class CollectionOrigins
     /// <summary>Whether an element was in a collection, or in one whose place that has taken.</summary>
     public bool Had(string id, ElementRow element) => element.Key.StartsWith(id, StringComparison.Ordinal)
         || _pairs.Contains((id, element.Key.Length > 0 ? element.Key[..id.Length] : element.Value.ToStringUtf8()));
+
+    /// <summary>Whether another collection has the place of this one, which may live on elsewhere.</summary>
+    public bool IsReplaced(string id) => _replaced.Contains(id);
 
     private static string? IdOf(JsonElement value) =>
         value.ValueKind == JsonValueKind.String ? CollectionHandle.Parse(value.GetString()!)?.Id : null;
@@ -43,7 +47,7 @@ internal sealed class CollectionOrigins
         foreach (var (then, part) in PartsOf(former).Join(PartsOf(now), one => one.Place, one => one.Place, ValueTuple.Create))
             Compare(then.Value, part.Value);
         if (IdOf(now) is not { } id) return;
-        if (IdOf(former) is { } replaced) _pairs.Add((id, replaced));
+        if (IdOf(former) is { } replaced && replaced != id && _replaced.Add(replaced)) _pairs.Add((id, replaced));
         _pairs.UnionWith(PartsOf(former).Select(element => (id, element.Value.GetRawText())));
     }
 }

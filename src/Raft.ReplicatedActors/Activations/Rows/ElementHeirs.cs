@@ -65,7 +65,7 @@ internal sealed class ElementHeirs(StateCodec codec)
         // Reading an element again takes note of the collections within it.
         var dropped = _legacies.Values.ToArray()
             .Where(one => one.Row.Key.Length == 0
-                || (former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || !now.ContainsKey(IdOf(one.Row)))))
+                || (former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || origins.IsReplaced(IdOf(one.Row)))))
             .Where(one => !kept[one.Members.Stored].Concat(moved[one.Row.Value]).Any(id => origins.Had(id, one.Row)))
             .ToDictionary(one => one, one => one.Known());
 
@@ -80,7 +80,8 @@ internal sealed class ElementHeirs(StateCodec codec)
             foreach (var row in changes.Rows.Where(row => dropped.Count > 0 && _new.Contains(row.Value)))
             {
                 if (marked.GetValueOrDefault((row.Shape, markOf(row, row.Value.Memory, now))) is not [_, ..] same) continue;
-                if (same.Find(one => origins.Had(IdOf(row), one.Row)) is not { } legacy) continue;
+                bool IsGone(Legacy one) => IdOf(one.Row) != IdOf(row) || keys.Contains(one.Row.Key);
+                if (same.Find(one => origins.Had(IdOf(row), one.Row) && IsGone(one)) is not { } legacy) continue;
                 row.Value = UnsafeByteOperations.UnsafeWrap(legacy.Members.AddTo(row.Value.ToByteArray(), dropped[legacy]));
                 same.Remove(legacy);
                 dropped.Remove(legacy);
