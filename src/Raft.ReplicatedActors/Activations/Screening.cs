@@ -16,6 +16,7 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
     {
         var call = job.Call;
         if (store.Calls.IsOfFormerOwner(call)) job.ConcludeUnnoted(Outcomes.Failed("The caller has moved to another group."));
+        else if (job.Sequencer.Commands.IsLateCopy(job)) job.ConcludeUnnoted(Outcomes.Done(default));
         else if (store.Calls.FindByContent(call) is { } moved) job.ConcludeUnnoted(moved);
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);

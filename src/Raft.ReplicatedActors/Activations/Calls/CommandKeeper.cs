@@ -55,7 +55,7 @@ internal sealed class CommandKeeper(
         // An interrupted command of the actor may have the same revision, but only the newest can be finished.
         foreach (var former in _interrupted.Remove(job.Key, out var ids) ? ids.Where(other => other != id) : [])
             sequencer.Append(new Decision { Closed = former });
-        if (isOfClient) AddCommand(opened, job);
+        if (!job.IsDurable) AddCommand(opened, job);
         _idle.Remove(id);
         (_running[id], _unsettled[sequencer.Append(new Decision { Opened = opened })]) = (job, onSettled);
         _timer ??= scheduler.Turns.Schedule(Interval, DropIdle);
@@ -99,6 +99,13 @@ internal sealed class CommandKeeper(
     public bool HoldsBack(ActorJob job) => IsReserved(job.Key) && !_reserved[job.Key].Contains(IdOf(job))
         && (store.AnswerToRepetition(job.Call) ?? store.Calls.FindByContent(job.Call)) is null;
 
+    /// <summary>
+    /// Whether a job is the copy that a restore has sent of an awaited command, which its caller has finished meanwhile. Only
+    /// such a copy has both an id and a key.
+    /// </summary>
+    public bool IsLateCopy(ActorJob job) =>
+        job is { Call.CallId.IsEmpty: false, Command.HasKey: true } && !_open.Contains(IdOf(job));
+
     public void End()
     {
         _isOver = true;
@@ -117,7 +124,7 @@ internal sealed class CommandKeeper(
         var (client, command) = (job.Command!, Entries.ParseCommand(job.Command!.Command)!);
         (command.Call.ShapeId, command.Call.Shape, command.Call.Request) = (job.Call.ShapeId, job.Call.Shape, job.Call.Request);
         if (client.HasKey) opened.Key = client.Identity!.Split('/', 3)[2];
-        else command.Call.Identity = job.Identity;
+        else if (command.Call.CallId.IsEmpty) command.Call.Identity = job.Identity;
         opened.Command = command.ToByteString();
     }
 

@@ -75,6 +75,22 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
         Assert.Equal(resumed, Bank.Resumed.Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_awaited_command_is_finished_once_with_or_without_its_caller(bool comesAfterCaller)
+    {
+        var transfer = Transfer();
+        var message = RestoreDuring(new Work(Script((_, context) => context.Get<Worker>("bob").AskAsync(transfer))), 2);
+        if (comesAfterCaller) _ = Bank.DeliverAsync(message);
+        foreach (var release in Node.Outbox.All.Where(_ => comesAfterCaller).ToArray()) _ = Bank.DeliverAsync(release);
+
+        Node.NextHasKey = true;
+        Now(Node.ProposeAsync(Bank.Resumed.Single().Command.Memory));
+
+        Assert.Equal((1, 1, 1), (CountOf("bob"), CountOf("from"), CountOf("to")));
+    }
+
     [Fact]
     public void A_group_gives_no_point_until_the_handlers_from_before_its_upgrade_have_ended()
     {

@@ -76,6 +76,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public List<ReadOnlyMemory<byte>> LostCalls { get; } = [];
 
+    /// <summary>Whether the next command counts as one with an idempotency key.</summary>
+    public bool NextHasKey { get; set; }
+
     public int Uncommitted => _uncommitted.Count;
 
     /// <summary>The number of queries that clients have sent.</summary>
@@ -121,7 +124,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
-        var command = new Command(this, bytes, $"command {++_commands}") { Metadata = metadata };
+        var command = new Command(this, bytes, $"{(NextHasKey ? "group/key/" : "")}command {++_commands}") { Metadata = metadata };
+        NextHasKey = false;
         if (LosesCalls && _isRunning)
         {
             LostCalls.Add(bytes);
@@ -273,7 +277,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public string? Identity => identity;
 
-        public bool HasKey => false;
+        public bool HasKey { get; } = node.NextHasKey;
 
         public bool IsRepeated { get; set; }
 
