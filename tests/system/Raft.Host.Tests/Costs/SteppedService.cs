@@ -89,6 +89,9 @@ internal sealed class SteppedService : IAsyncDisposable
     /// <summary>The services of the first process, which has the callers.</summary>
     public IServiceProvider Services => _hosts[0].Services;
 
+    /// <summary>The number of the process that leads the first group.</summary>
+    public int FirstLeader { get; init; }
+
     public RaftGroups Groups => RaftGroups.Get(Services.GetRequiredService<ActorSystem>());
 
     /// <summary>Starts the processes, spreads the leaders, and counts what rounds of concurrent requests cost.</summary>
@@ -139,7 +142,7 @@ internal sealed class SteppedService : IAsyncDisposable
         var transfers = new List<Task>();
         foreach (var (i, group) in Groups.Names.Select(Groups.GetGroup).Index())
         {
-            var (target, status) = (new NodeId(Ids[i % Ids.Length]), group.GetStatusAsync(Timeout));
+            var (target, status) = (new NodeId(Ids[(FirstLeader + i) % Ids.Length]), group.GetStatusAsync(Timeout));
             _stepper.Complete(status);
             if (status.Result.LeaderId != target) transfers.Add(group.TransferLeadershipAsync(target, Timeout));
         }

@@ -13,6 +13,7 @@ namespace Raft.Host.Tests.Costs;
 /// Counts that don't depend on the machine. Each bound is about a quarter above what was counted when it was set, with code that
 /// the JIT compiler had not optimized yet. A change that exceeds one raises it, and says in the changelog what that buys.
 /// </summary>
+[Collection(nameof(Stepper))]
 public sealed class WriteCostTests(ITestOutputHelper output)
 {
     private const int Clients = 64;
@@ -68,9 +69,13 @@ public sealed class WriteCostTests(ITestOutputHelper output)
 
 public sealed record CountCall : ICommand<int>;
 
+public sealed record GetCalls : IQuery<int>;
+
 public sealed record CallTallyState(int Calls = 0);
 
 public sealed class CallTally : ReplicatedActor<CallTallyState>
 {
     public int Handle(CountCall call) => (State = new CallTallyState(State.Calls + 1)).Calls;
+
+    public int Handle(GetCalls query) => State.Calls;
 }
