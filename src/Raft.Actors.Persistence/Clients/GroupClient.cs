@@ -50,11 +50,16 @@ internal sealed class GroupClient
         return Results.Parser.ParseFrom(applied.Result.Span);
     }
 
-    public async Task<Page> AskAsync(Request request, CancellationToken token)
+    /// <param name="request">The request.</param>
+    /// <param name="token">Stops waiting.</param>
+    /// <param name="mayStayHere">Whether the replica of this process may answer, so that the page does not travel.</param>
+    public async Task<Page> AskAsync(Request request, CancellationToken token, bool mayStayHere = false)
     {
         var bytes = request.ToByteArray();
-        var answered = await RetryAsync(() => _client().QueryAsync(bytes, cancellationToken: token), token)
-            .ConfigureAwait(false);
+        Task<Answered<ReadOnlyMemory<byte>>> Ask() => mayStayHere && _client() is IReplicaClient near
+            ? near.QueryNearbyAsync(bytes, token)
+            : _client().QueryAsync(bytes, cancellationToken: token);
+        var answered = await RetryAsync(Ask, token).ConfigureAwait(false);
         return Page.Parser.ParseFrom(answered.Answer.Span);
     }
 

@@ -35,9 +35,16 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
-        for (read.After = Math.Max(1, fromSequenceNr) - 1; read.Max > 0 && read.After < read.To;)
+        Task<Page>? NextPage() => read.Max > 0 && read.After < read.To
+            ? group.AskAsync(new Request { Read = read }, CancellationToken.None, mayStayHere: true)
+            : null;
+        read.After = Math.Max(1, fromSequenceNr) - 1;
+        for (var next = NextPage(); next is not null;)
         {
-            var page = await group.AskAsync(new Request { Read = read }, CancellationToken.None).ConfigureAwait(false);
+            // The group reads the next page while this one is deserialized.
+            var page = await next.ConfigureAwait(false);
+            (read.After, read.To, read.Max) = (page.Position, Math.Min(read.To, page.End), read.Max - page.Rows.Count);
+            next = NextPage();
             foreach (var stored in page.Rows.Select(row => Event.Parser.ParseFrom(row.Body)))
             {
                 if (await group.LoadAsync(_system, stored.Payload, default).ConfigureAwait(false) is not { } payload) continue;
@@ -45,8 +52,6 @@ internal sealed class RaftJournal : AsyncWriteJournal
                     payload, stored.SequenceNr, persistenceId, stored.Manifest, isDeleted: false, ActorRefs.NoSender,
                     stored.Writer, stored.Timestamp));
             }
-
-            (read.After, read.To, read.Max) = (page.Position, Math.Min(read.To, page.End), read.Max - page.Rows.Count);
         }
     }
 
