@@ -3,9 +3,8 @@ using Akka.Actor;
 namespace Raft.Actors.Clients;
 
 /// <summary>Says whether a client's linearizable queries go to the replica of its own process.</summary>
-/// <param name="pause">How long they go to the leader after that replica has failed one.</param>
 /// <param name="isFirst">Whether the first contact is that replica, whatever its address.</param>
-internal sealed class OwnReplica(TimeSpan pause, bool isFirst)
+internal sealed class OwnReplica(bool isFirst)
 {
     private TimeSpan _avoidedUntil = TimeSpan.MinValue;
 
@@ -13,6 +12,6 @@ internal sealed class OwnReplica(TimeSpan pause, bool isFirst)
     public IActorRef? Among(IReadOnlyList<IActorRef> contacts, TimeSpan now) =>
         now >= _avoidedUntil && contacts is [var own, ..] && (isFirst || own.Path.Address.HasLocalScope) ? own : null;
 
-    /// <summary>The replica is down, behind or full.</summary>
-    public void OnFailed(ClientRequest request, TimeSpan now) => (request.IsForOwnReplica, _avoidedUntil) = (false, now + pause);
+    /// <summary>The replica is down, behind or full, so queries go to the leader until a time.</summary>
+    public void OnFailed(ClientRequest request, TimeSpan until) => (request.IsForOwnReplica, _avoidedUntil) = (false, until);
 }

@@ -34,7 +34,7 @@ internal sealed partial class RaftClientActor(
     private readonly Dictionary<long, ClientRequest> _pending = [];
     private readonly List<ClientRequest> _paused = [];
     private readonly RequestBatches _batches = new(settings, cluster, via);
-    private readonly OwnReplica _own = new(2 * settings.FailoverAfter, kind is ContactKind.OwnNodeFirst or ContactKind.Named);
+    private readonly OwnReplica _own = new(isFirst: kind is ContactKind.OwnNodeFirst or ContactKind.Named);
     private List<ClientRequest> _outbox = [];
     private List<ClientRequest> _leaving = [];
     private long _lastId;
@@ -180,7 +180,7 @@ internal sealed partial class RaftClientActor(
         {
             if (!_pending.TryGetValue(reply.RequestId, out var request)) continue;
             if (reply is NotLeader or Overloaded or ReadOnly or SessionExpired) request.OnRefused();
-            if (request.IsForOwnReplica && reply is NotLeader or Overloaded) TurnToLeader(request);
+            if (request.IsForOwnReplica && reply is NotLeader or Overloaded) TurnToLeader(request, _settings.SearchAfter);
             else if (IsEnd(request, reply)) End(request, reply);
             else OnNoEnd(request, reply, isLeader);
         }
@@ -217,9 +217,9 @@ internal sealed partial class RaftClientActor(
         _ => true,
     };
 
-    private void TurnToLeader(ClientRequest query)
+    private void TurnToLeader(ClientRequest query, TimeSpan time)
     {
-        _own.OnFailed(query, Now);
+        _own.OnFailed(query, Now + time);
         SendAgain(query);
         SendSoon();
     }
@@ -295,7 +295,7 @@ internal sealed partial class RaftClientActor(
         LookAfterLeader(now);
         LookAfterNearest(now);
         var unheard = _pending.Values.Where(one => one.IsForOwnReplica && now - one.UnheardSince >= _settings.FailoverAfter);
-        foreach (var query in unheard.ToArray()) TurnToLeader(query);
+        foreach (var query in unheard.ToArray()) TurnToLeader(query, 10 * _settings.FailoverAfter);
         if (_pending.Count > 0) StartTicking();
     }
 

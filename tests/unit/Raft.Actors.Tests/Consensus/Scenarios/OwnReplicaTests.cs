@@ -28,7 +28,7 @@ public sealed class OwnReplicaTests : ClientScenario
         B.ExpectsQueries(ReadConsistency.Linearizable, "r");
         B.AnswersQueries("");
 
-        Advance(B, 2 * FailoverAfter);
+        Advance(B, refuses ? SearchAfter : 10 * FailoverAfter);
         _ = client.QueryNearbyAsync(TextMachine.Bytes("s"), default);
         A.ExpectsQueries(ReadConsistency.Follower, "s");
     }
