@@ -153,6 +153,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     /// <summary>Spells a key as an ordinary dictionary does, which finds the unknown members of a value by that name.</summary>
     private static string NameOf(TKey key)
     {
+        if (key is DateTime { Kind: DateTimeKind.Local } local) key = (TKey)(object)local.ToUniversalTime();
         var isPlain = key is string or int or long or Guid
             || (key is double or float && !double.IsFinite(Convert.ToDouble(key, CultureInfo.InvariantCulture)));
         return isPlain

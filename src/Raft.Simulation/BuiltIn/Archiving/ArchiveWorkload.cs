@@ -3,7 +3,6 @@ using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Archives.Writing;
 using Raft.Actors.Configuration;
-using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
