@@ -78,6 +78,14 @@ internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, Can
         }
     }
 
+    public async Task<bool> HasAsync(string name, CancellationToken stop)
+    {
+        using var call = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        if (await WithinAsync(store.OpenAsync(name, call.Token), call).ConfigureAwait(false) is not { } content) return false;
+        await content.DisposeAsync().ConfigureAwait(false);
+        return true;
+    }
+
     public async Task DeleteAsync(string name, CancellationToken stop)
     {
         using var call = CancellationTokenSource.CreateLinkedTokenSource(stop);

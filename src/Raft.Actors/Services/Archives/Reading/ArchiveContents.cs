@@ -47,6 +47,10 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
                 $"{why} To restore the one that ends at {HistoryContents.TextOf(old.To)}, add --history {old.History.Number}.");
         return meant.Count <= 1 ? meant.FirstOrDefault(named[0]).FindAsync(date, stop) : throw new InvalidDataException(
             $"Several services have written to {address}. Choose one with raft restore --history: "
-            + string.Join("; ", meant.Select(one => $"{one.History.Number} ends at {HistoryContents.TextOf(one.To)}")) + ".");
+            + string.Join("; ", meant.Select(Choice)) + ".");
+
+        static string Choice(HistoryContents one) => one.History.WhyUnreadable is null
+            ? $"{one.History.Number} ends at {HistoryContents.TextOf(one.To)}"
+            : $"{one.History.Number} can't be read with this key setting";
     }
 }

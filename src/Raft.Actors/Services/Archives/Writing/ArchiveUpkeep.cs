@@ -14,11 +14,12 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>Until an idle service has noticed a new history, a restore may take that for its successor.</summary>
+    /// <summary>Until an idle service has noticed another writer, a restore may take that for its successor.</summary>
     private static readonly TimeSpan RivalInterval = TimeSpan.FromSeconds(5);
 
     private TimeSpan _auditedAt;
     private TimeSpan _lookedAt;
+    private ArchiveEnd? _lookedAfter;
     private (int History, long Oldest, long Newest) _pruned;
 
     public async Task AuditAsync(CancellationToken stop)
@@ -70,7 +71,13 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         var newest = state.Audit?.Rival?.Number ?? end.History.Number;
         var isFound = await end.History.Bucket.ListAsync(ObjectNames.Marks, stop)
             .AnyAsync(mark => ObjectNames.HistoryOf(mark.Name) > newest, stop).ConfigureAwait(false);
-        _lookedAt = service.Now;
+        if (!isFound && end == _lookedAfter)
+        {
+            var next = ObjectNames.Segment(end.History.Number, end.Header.Number + 1);
+            isFound = await end.History.Bucket.HasAsync(next, stop).ConfigureAwait(false);
+        }
+
+        (_lookedAt, _lookedAfter) = (service.Now, end);
         return isFound;
     }
 

@@ -38,7 +38,7 @@ public sealed class HistoryClaimTests
         var original = Start("ab");
 
         Start("ab").Write("x").Kill();
-        _storage.Run(seconds: 60);
+        _storage.Run(seconds: 10);
 
         Assert.Equal(["abx", "ab"], await HistoriesAsync());
         Assert.Contains("Several services", await _storage.RefusalAsync(), StringComparison.Ordinal);
