@@ -28,7 +28,7 @@ internal static class StaticInputs
         while (seen.Count < MaxMethods && open.TryDequeue(out var member))
         {
             var method = member is FieldInfo { IsStatic: true } ? member.DeclaringType!.TypeInitializer : member as MethodBase;
-            if (method?.DeclaringType is not { } owner || Fields.IsOfDotNet(owner) || !seen.Add(method)) continue;
+            if (method?.DeclaringType is not { } owner || IsOfPlatform(owner) || !seen.Add(method)) continue;
             foreach (var step in MethodCode.Of(method).Where(one => one.Member?.DeclaringType is not null))
             {
                 if (IsInput(step)) return $"{NameOf(step.Member!)} (in the static initializer of {field.DeclaringType!.Name})";
@@ -38,6 +38,9 @@ internal static class StaticInputs
 
         return null;
     }
+
+    private static bool IsOfPlatform(Type type) =>
+        Fields.IsOfDotNet(type) || type.Namespace?.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal) == true;
 
     private static bool IsInput(Instruction step) => step.Member is FieldInfo read
         ? step.Code == OpCodes.Ldsfld && !read.IsInitOnly && !read.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute))
