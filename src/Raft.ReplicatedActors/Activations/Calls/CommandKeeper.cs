@@ -29,9 +29,6 @@ internal sealed class CommandKeeper(
     /// <summary>The commands for which each actor is reserved.</summary>
     private readonly Dictionary<string, List<ByteString>> _reserved = [];
 
-    /// <summary>Those for which it was, even if they have not come.</summary>
-    private readonly Dictionary<string, List<ByteString>> _interrupted = [];
-
     private HashSet<ByteString> _idle = [];
     private IDisposable? _timer;
     private volatile bool _isOver;
@@ -51,10 +48,6 @@ internal sealed class CommandKeeper(
 
         var opened = new OpenCommand { Id = id, Slot = job.Slot, Actor = job.Key, Revision = job.Before?.Revision ?? 0 };
         (opened.Group, opened.Cluster) = (scheduler.Host.Group ?? 0, leader.Cluster.Value);
-
-        // An interrupted command of the actor may have the same revision, but only the newest can be finished.
-        foreach (var former in _interrupted.Remove(job.Key, out var ids) ? ids.Where(other => other != id) : [])
-            sequencer.Append(new Decision { Closed = former });
         if (!job.IsDurable) AddCommand(opened, job);
         _idle.Remove(id);
         (_running[id], _unsettled[sequencer.Append(new Decision { Opened = opened })]) = (job, onSettled);
@@ -80,14 +73,11 @@ internal sealed class CommandKeeper(
         if (sequencer.IsDrill || _open.Count == 0) return;
         foreach (var command in _open.All.Where(one => (isNewTerm || IsForeign(one)) && !_resuming.Contains(one.Id)).ToArray())
         {
-            // A command that was given up must not overwrite a later one.
             if (command.Revision != (store.Actors.Find(command.Actor)?.Revision ?? 0)) continue;
             _reserved[command.Actor] = [.. _reserved.GetValueOrDefault(command.Actor) ?? [], command.Id];
-            _interrupted[command.Actor] = [.. _reserved[command.Actor]];
-            void ReleaseSoon() => scheduler.Turns.Schedule(Grace, () => Release(command));
-            if (!IsForeign(command)) ReleaseSoon();
+            if (!IsForeign(command)) AwaitSender(command);
             else if (!command.Command.IsEmpty && _resuming.Add(command.Id))
-                scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(ReleaseSoon));
+                scheduler.Host.Resume(command, () => !_isOver, () => scheduler.Turns.Post(() => AwaitSender(command)));
         }
 
         _timer ??= scheduler.Turns.Schedule(Interval, DropIdle);
@@ -131,8 +121,19 @@ internal sealed class CommandKeeper(
     private bool IsForeign(OpenCommand command) => !_running.ContainsKey(command.Id)
         && (command.Group, command.Cluster) != (scheduler.Host.Group ?? 0, leader.Cluster.Value);
 
-    private void Release(OpenCommand command)
+    /// <summary>Gives up a command that does not come again, so that no restore runs it on top of later ones.</summary>
+    private void AwaitSender(OpenCommand command) => scheduler.Turns.Schedule(Grace, () =>
     {
+        if (_isOver) return;
+        var activation = sequencer.Activations.Find(command.Actor);
+        if (activation?.Waiting.Append(activation.Running).Any(job => job is not null && IdOf(job) == command.Id) == true)
+            AwaitSender(command);
+        else GiveUp(command);
+    });
+
+    private void GiveUp(OpenCommand command)
+    {
+        if (_open.Contains(command.Id)) sequencer.Append(new Decision { Closed = command.Id });
         _resuming.Remove(command.Id);
         if (!_reserved.TryGetValue(command.Actor, out var ids) || ids.RemoveAll(command.Id.Equals) == 0 || ids.Count > 0) return;
         _reserved.Remove(command.Actor);
@@ -143,12 +144,7 @@ internal sealed class CommandKeeper(
     {
         foreach (var (id, _) in _running.Where(one => one.Value.IsEnded).ToArray()) _running.Remove(id);
         OpenCommand[] idle = [.. _open.All.Where(one => !_running.ContainsKey(one.Id) && !_resuming.Contains(one.Id))];
-        foreach (var command in idle.Where(one => _idle.Contains(one.Id)))
-        {
-            sequencer.Append(new Decision { Closed = command.Id });
-            Release(command);
-        }
-
+        foreach (var command in idle.Where(one => _idle.Contains(one.Id))) GiveUp(command);
         _idle = [.. idle.Select(one => one.Id)];
         _timer = _open.Count + _running.Count > 0 ? scheduler.Turns.Schedule(Interval, DropIdle) : null;
     }

@@ -57,6 +57,7 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
 
     [Theory]
     [InlineData("nothing", 1)]
+    [InlineData("time", 0)]
     [InlineData("a change", 0)]
     [InlineData("another half", 1)]
     public void After_a_failover_its_actor_waits_briefly_and_a_restore_never_runs_it_after_a_later_one(string later, int resumed)
@@ -65,7 +66,7 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
         Node.ForgetLastCommand();
         Node.FailOver();
         Thrown<RaftUnavailableException>(Get("ann").AskAsync(new Add(5)));
-        Pass(TimeSpan.FromSeconds(2));
+        if (later != "nothing") Pass(TimeSpan.FromSeconds(2));
         if (later == "a change") Now(Get("ann").AskAsync(new Add(5)));
         if (later == "another half") _ = Get("ann").AskAsync(Transfer());
 
