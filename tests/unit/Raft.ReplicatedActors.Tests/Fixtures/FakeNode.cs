@@ -124,7 +124,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
-        var command = new Command(this, bytes, $"{(NextHasKey ? "group/key/" : "")}command {++_commands}") { Metadata = metadata };
+        var identity = $"{(NextHasKey ? "group/key/" : "")}command {++_commands}";
+        var command = new Command(this, bytes, identity) { Metadata = metadata };
         NextHasKey = false;
         if (LosesCalls && _isRunning)
         {
