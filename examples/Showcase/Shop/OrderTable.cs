@@ -15,7 +15,7 @@ public sealed class OrderTable(NpgsqlDataSource database) : IProjection<OrderSta
             pieces bigint NOT NULL, note text NOT NULL, version bigint NOT NULL);
         CREATE TABLE IF NOT EXISTS orders_version (id int PRIMARY KEY CHECK (id = 1), version bigint NOT NULL);
         CREATE OR REPLACE FUNCTION forget_orders() RETURNS trigger LANGUAGE plpgsql
-            AS 'BEGIN UPDATE orders_version SET version = 0; RETURN NULL; END';
+            AS 'BEGIN DELETE FROM orders_version; RETURN NULL; END';
         CREATE OR REPLACE TRIGGER emptied AFTER TRUNCATE ON orders EXECUTE FUNCTION forget_orders();
         INSERT INTO orders_version VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET version = 0
         """;
@@ -73,6 +73,10 @@ public sealed class OrderTable(NpgsqlDataSource database) : IProjection<OrderSta
     {
         await using var connection = await database.OpenConnectionAsync(stop);
         await using var transaction = await connection.BeginTransactionAsync(stop);
+
+        // TRUNCATE locks the two tables in this order too.
+        await using var share = new NpgsqlCommand("LOCK TABLE orders IN ROW EXCLUSIVE MODE", connection, transaction);
+        await share.ExecuteNonQueryAsync(stop);
 
         // A process that is cut off must not keep the lock from its successor.
         await RunAsync([Sql("SET LOCAL idle_in_transaction_session_timeout = '30s'"), fence]);
