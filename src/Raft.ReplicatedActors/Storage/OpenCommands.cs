@@ -24,8 +24,15 @@ internal sealed class OpenCommands
     public void Add(OpenCommand command)
     {
         var id = ReceivedMessages.IdOf(command.Id);
-        if (_all.TryAdd(id, command)) _bytes += command.Command.Length;
-        else _all[id] = new OpenCommand(_all[id]) { Revision = command.Revision };
+        if (_all.Remove(id, out var first))
+        {
+            // An awaited command names its caller's term, and a former one is refused.
+            var bytes = command.Key.Length == 0 ? command.Command : first.Command;
+            _bytes -= first.Command.Length;
+            command = new OpenCommand(first) { Revision = command.Revision, Command = bytes };
+        }
+
+        (_all[id], _bytes) = (command, _bytes + command.Command.Length);
     }
 
     public void Remove(ByteString id)

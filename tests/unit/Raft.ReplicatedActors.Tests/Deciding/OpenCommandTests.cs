@@ -93,6 +93,19 @@ public sealed class OpenCommandTests() : WorkerTests(isArchived: true)
     }
 
     [Fact]
+    public void The_record_of_an_awaited_command_has_the_term_of_its_newest_run()
+    {
+        var transfer = Transfer();
+        _ = WorkAsync("ann", (_, context) => context.Get<Worker>("bob").AskAsync(transfer));
+        Node.ForgetLastCommand();
+
+        Node.FailOver();
+
+        var open = Bank.Machine.Store.Calls.Open.All.Single(one => one.Actor == "Worker/bob");
+        Assert.Equal(Node.Term.Value, ActorCommand.Parser.ParseFrom(open.Command).Call.Caller.Term);
+    }
+
+    [Fact]
     public void A_group_gives_no_point_until_the_handlers_from_before_its_upgrade_have_ended()
     {
         Node.MembersFormat = Formats.Inboxes;
