@@ -51,6 +51,6 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
 
         static string Choice(HistoryContents one) => one.History.WhyUnreadable is null
             ? $"{one.History.Number} ends at {HistoryContents.TextOf(one.To)}"
-            : $"{one.History.Number} can't be read with this key setting";
+            : $"{one.History.Number} can't be read ({one.History.WhyUnreadable.TrimEnd('.')})";
     }
 }

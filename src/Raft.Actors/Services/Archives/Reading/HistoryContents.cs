@@ -40,6 +40,9 @@ internal sealed class HistoryContents(StoredHistory history)
         foreach (var generation in contents._header.Generations)
             await contents.AddAsync(generation, segments, bases, stop).ConfigureAwait(false);
         if (contents._hasDamagedEnd = contents._header.Number < last) contents.OnLost(ObjectNames.Segment(history.Number, last));
+
+        // A segment precedes the first base.
+        if (bases.Count > 0 && segments.Count == 0) contents.OnLost(ObjectNames.Log(history.Number));
         return contents;
     }
 

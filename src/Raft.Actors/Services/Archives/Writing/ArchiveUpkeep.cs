@@ -27,7 +27,7 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         if (state.End is not { } end || !end.Header.BaseSets().Any()) return;
         var isNew = state.Audit is not { } last || last.Of.History.Number != end.History.Number
             || last.Of.Header.Current?.Generation != end.Header.Current?.Generation;
-        if (!isNew && service.Now - _auditedAt < Interval && !await HasNewRivalAsync(end, stop).ConfigureAwait(false)) return;
+        if (!isNew && service.Now - _auditedAt < Interval && !await HasNewsAsync(end, stop).ConfigureAwait(false)) return;
 
         var all = await StoredHistory.ListAsync(end.History.Bucket, stop).ConfigureAwait(false);
         var lost = all.Exists(one => one.Mark.Equals(end.History.Mark))
@@ -65,12 +65,14 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         _pruned = (history.Number, oldest, kept[^1]);
     }
 
-    private async Task<bool> HasNewRivalAsync(ArchiveEnd end, CancellationToken stop)
+    /// <summary>Looks cheaply for another writer, and for the loss of the whole history.</summary>
+    private async Task<bool> HasNewsAsync(ArchiveEnd end, CancellationToken stop)
     {
         if (service.Now - _lookedAt < RivalInterval) return false;
         var newest = state.Audit?.Rival?.Number ?? end.History.Number;
-        var isFound = await end.History.Bucket.ListAsync(ObjectNames.Marks, stop)
-            .AnyAsync(mark => ObjectNames.HistoryOf(mark.Name) > newest, stop).ConfigureAwait(false);
+        var marks = await end.History.Bucket.ListAsync(ObjectNames.Marks, stop).Select(mark => ObjectNames.HistoryOf(mark.Name))
+            .ToListAsync(stop).ConfigureAwait(false);
+        var isFound = marks.Max() > newest || !marks.Contains(end.History.Number);
         if (!isFound && end == _lookedAfter)
         {
             var next = ObjectNames.Segment(end.History.Number, end.Header.Number + 1);

@@ -137,6 +137,9 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     private async Task<bool> SaveAsync(CancellationToken stop)
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
+
+        // A folder that was unmounted would take segments that no restore can use.
+        if (!await bucket.HasAsync(ObjectNames.Mark(history.Number), stop).ConfigureAwait(false)) return false;
         var (restorable, header) = (draft.Seal(), draft.Header);
         await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Number == history.Number

@@ -122,6 +122,31 @@ public sealed class HistoryClaimTests
     }
 
     [Fact]
+    public async Task A_restore_does_not_pass_over_a_history_that_has_lost_its_whole_log()
+    {
+        Start("a").Kill();
+        new FakeService(_storage, "abcd") { Dropped = 3 }.Start().Kill();
+
+        foreach (var name in _storage.NamesIn(ObjectNames.Log(2))) _storage.Objects.Remove(name);
+
+        Assert.Contains("000002/log/ is missing", await _storage.RefusalAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("c")]
+    public async Task A_service_whose_storage_was_emptied_can_be_restored_again_within_seconds(string later)
+    {
+        var service = Start("ab");
+
+        _storage.Objects.Clear();
+        service.Write(later);
+        _storage.Run(seconds: 10);
+
+        Assert.Equal("ab" + later, await _storage.RestoreAsync());
+    }
+
+    [Fact]
     public void A_node_without_a_key_writes_nothing_to_an_encrypted_address()
     {
         new FakeService(_storage, "a") { Options = { Key = "old" } }.Start().Kill();
