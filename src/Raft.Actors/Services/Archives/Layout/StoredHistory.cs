@@ -18,22 +18,20 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     /// <summary>Whether its service has taken the place of another history's.</summary>
     public bool Succeeds(StoredHistory other) => mark.IsSuccessor && other.Number < Number && !mark.Others.Contains(other.Number);
 
+    /// <summary>
+    /// Whether the store still has this history. After a mount or an unmount it may have none, or another with the same number.
+    /// </summary>
+    public async Task<bool> IsThereAsync(CancellationToken stop) =>
+        mark.Equals(await ReadMarkAsync(bucket, Number, stop).ConfigureAwait(false));
+
     /// <summary>Returns all histories at an address, the oldest first.</summary>
     public static async Task<List<StoredHistory>> ListAsync(Bucket bucket, CancellationToken stop)
     {
         List<StoredHistory> all = [];
         await foreach (var (name, _) in bucket.ListAsync(ObjectNames.Marks, stop).ConfigureAwait(false))
         {
-            if (ObjectNames.HistoryOf(name) is not { } number) continue;
-            try
-            {
-                var read = bucket.Plain.ReadAsync(name, content => ArchiveFrames.ReadAsync(content, HistoryMark.Parser), stop);
-                all.Add(new StoredHistory(bucket, new HistoryMark(await read.ConfigureAwait(false)) { Number = number }));
-            }
-            catch (InvalidDataException)
-            {
-                all.Add(new StoredHistory(bucket, new HistoryMark { Number = number }));
-            }
+            if (ObjectNames.HistoryOf(name) is { } number)
+                all.Add(new StoredHistory(bucket, await ReadMarkAsync(bucket, number, stop).ConfigureAwait(false)));
         }
 
         return all;
@@ -102,6 +100,21 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
         var isWhole = await bucket.ReadAsync(name, stored => ArchiveFrames.AreInAsync(stored, frames), stop)
             .ConfigureAwait(false);
         return isWhole ? true : throw new InvalidDataException($"The object {name} was read back with other bytes.");
+    }
+
+    /// <returns>Only the number if the mark is missing or damaged.</returns>
+    private static async Task<HistoryMark> ReadMarkAsync(Bucket bucket, int number, CancellationToken stop)
+    {
+        try
+        {
+            var name = ObjectNames.Mark(number);
+            var read = bucket.Plain.ReadAsync(name, content => ArchiveFrames.ReadAsync(content, HistoryMark.Parser), stop);
+            return new HistoryMark(await read.ConfigureAwait(false)) { Number = number };
+        }
+        catch (InvalidDataException)
+        {
+            return new HistoryMark { Number = number };
+        }
     }
 
     private static async Task<SegmentHeader> HeaderInAsync(Stream content, long number) =>

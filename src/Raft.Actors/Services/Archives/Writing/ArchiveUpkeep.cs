@@ -48,7 +48,9 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         long[] kept = [.. header.Generations.Select(one => one.Number), .. header.BaseSets().Select(set => set.Generation)];
         if (kept is not [var oldest, ..] || _pruned == (history.Number, oldest, kept[^1])) return;
 
-        foreach (var name in (await history.BasesAsync(stop).ConfigureAwait(false)).Keys)
+        var bases = await history.BasesAsync(stop).ConfigureAwait(false);
+        if (!await history.IsThereAsync(stop).ConfigureAwait(false)) return;
+        foreach (var name in bases.Keys)
         {
             if (ObjectNames.GenerationOf(name) is { } generation && generation < kept[^1] && !kept.Contains(generation))
                 await history.Bucket.DeleteAsync(name, stop).ConfigureAwait(false);
@@ -72,7 +74,7 @@ internal sealed class ArchiveUpkeep(IArchivedService service, ArchiveState state
         var newest = state.Audit?.Rival?.Number ?? end.History.Number;
         var marks = await end.History.Bucket.ListAsync(ObjectNames.Marks, stop).Select(mark => ObjectNames.HistoryOf(mark.Name))
             .ToListAsync(stop).ConfigureAwait(false);
-        var isFound = marks.Max() > newest || !marks.Contains(end.History.Number);
+        var isFound = marks.Max() > newest || !await end.History.IsThereAsync(stop).ConfigureAwait(false);
         if (!isFound && end == _lookedAfter)
         {
             var next = ObjectNames.Segment(end.History.Number, end.Header.Number + 1);

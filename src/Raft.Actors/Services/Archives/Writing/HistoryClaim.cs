@@ -19,6 +19,7 @@ internal sealed record ArchiveEnd(StoredHistory History, SegmentHeader Header)
 /// </summary>
 internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQueue cuts, ArchiveTags tags, bool isOfNodeProgram)
 {
+    /// <summary>The number of the history that it has opened last.</summary>
     private int _tested;
 
     /// <returns>Null if another process has just claimed the next number.</returns>
@@ -68,7 +69,8 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
             throw new IOException(
                 $"{bucket.Address} has encrypted backups, and this node has no key. Set it, or another address.");
         (mark.KeyId, mark.FirstGroup) = (bucket.KeyId, cut.Groups[0].Identity());
-        (mark.Number, mark.Began) = ((all.LastOrDefault()?.Number ?? 0) + 1, service.UtcNow.ToUnixTimeMilliseconds());
+        mark.Number = Math.Max(all.LastOrDefault()?.Number ?? 0, _tested) + 1;
+        mark.Began = service.UtcNow.ToUnixTimeMilliseconds();
         mark.IsOfNodeProgram = isOfNodeProgram;
         mark.Writers.Add(tags.Writers);
 
@@ -78,7 +80,7 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         var isTaken = (await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false)).Count > all.Count;
         if (isTaken || !await CreateAsync(mark, stop).ConfigureAwait(false)) return null;
         service.Log.Info("The backups of this service are history {History} at {Address}.", mark.Number, bucket.Address);
-        if (mark is { Number: > 1, IsSuccessor: false })
+        if (mark.Number > 1 && (!mark.IsSuccessor || all.Count == 0))
             service.Log.Warning("{Address} has backups of another service, or has lost those of this one.", bucket.Address);
         await TestAsync(mark, stop).ConfigureAwait(false);
         return new ArchiveEnd(claimed, new SegmentHeader());

@@ -59,9 +59,14 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
 
         // The number of a segment that was deleted is not used again, because another leader may know what it had.
         var header = end.Header;
-        if (state.End is { } former && former.History.Number == end.History.Number && former.Header.Number > header.Number)
+        if (state.End is { } former && former.History.Mark.Equals(end.History.Mark) && former.Header.Number > header.Number)
             (header.Number, header.Current, header.Next) = (former.Header.Number, null, null);
-        if (state.End?.History.Number != end.History.Number) (state.Restorable, state.Failing) = (null, 0);
+        if (!end.History.Mark.Equals(state.End?.History.Mark))
+        {
+            (state.Restorable, state.Failing, state.Audit, _loss) = (null, 0, null, null);
+            state.Bases.Clear();
+        }
+
         (state.End, _draft, _seen) = (end, new SegmentDraft(header), TimeSpan.MinValue);
         return true;
     }
@@ -137,14 +142,12 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     private async Task<bool> SaveAsync(CancellationToken stop)
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
-
-        // A folder that was unmounted would take segments that no restore can use.
-        if (!await bucket.HasAsync(ObjectNames.Mark(history.Number), stop).ConfigureAwait(false)) return false;
         var (restorable, header) = (draft.Seal(), draft.Header);
         await AddProofAsync(draft, stop).ConfigureAwait(false);
-        if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Number == history.Number
+        if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Mark.Equals(history.Mark)
             && intact.Generation == header.Current?.Generation)
             draft.Expire(before: service.UtcNow - options.Keep);
+        if (!await history.IsThereAsync(stop).ConfigureAwait(false)) return false;
         if (!await history.TryAppendAsync(header, draft.Body, stop).ConfigureAwait(false)) return false;
 
         if (header.Current is not null && header.Generations[^1].FirstSegment == header.Number)

@@ -146,6 +146,25 @@ public sealed class HistoryClaimTests
         Assert.Equal("ab" + later, await _storage.RestoreAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_folder_that_was_away_keeps_its_backups_and_is_continued(bool restartsMeanwhile)
+    {
+        var service = Start("ab");
+        var (mounted, before) = (_storage.Objects.ToArray(), service.UtcNow);
+        if (restartsMeanwhile) service.Kill();
+        _storage.Objects.Clear();
+        service = (restartsMeanwhile ? Start("ab") : service).Write("c").Write("d");
+
+        _storage.Objects.Clear();
+        foreach (var (name, bytes) in mounted) _storage.Objects[name] = bytes;
+        service.Write("e");
+        _storage.Run(seconds: 130);
+
+        Assert.Equal(("ab", "abcde"), (await _storage.RestoreAsync(at: before), await _storage.RestoreAsync()));
+    }
+
     [Fact]
     public void A_node_without_a_key_writes_nothing_to_an_encrypted_address()
     {
