@@ -125,11 +125,12 @@ internal sealed class CommandKeeper(
     private void AwaitSender(OpenCommand command) => scheduler.Turns.Schedule(Grace, () =>
     {
         if (_isOver) return;
-        var activation = sequencer.Activations.Find(command.Actor);
-        if (activation?.Waiting.Append(activation.Running).Any(job => job is not null && IdOf(job) == command.Id) == true)
-            AwaitSender(command);
+        if (HasCome(command)) AwaitSender(command);
         else GiveUp(command);
     });
+
+    private bool HasCome(OpenCommand command) => sequencer.Activations.Find(command.Actor) is { } activation
+        && activation.Waiting.Append(activation.Running).Any(job => job is not null && IdOf(job) == command.Id);
 
     private void GiveUp(OpenCommand command)
     {
@@ -144,7 +145,7 @@ internal sealed class CommandKeeper(
     {
         foreach (var (id, _) in _running.Where(one => one.Value.IsEnded).ToArray()) _running.Remove(id);
         OpenCommand[] idle = [.. _open.All.Where(one => !_running.ContainsKey(one.Id) && !_resuming.Contains(one.Id))];
-        foreach (var command in idle.Where(one => _idle.Contains(one.Id))) GiveUp(command);
+        foreach (var command in idle.Where(one => _idle.Contains(one.Id) && !HasCome(one))) GiveUp(command);
         _idle = [.. idle.Select(one => one.Id)];
         _timer = _open.Count + _running.Count > 0 ? scheduler.Turns.Schedule(Interval, DropIdle) : null;
     }
