@@ -65,6 +65,8 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         {
             (state.Restorable, state.Failing, state.Audit, _loss) = (null, 0, null, null);
             state.Bases.Clear();
+            if (state.End is not null)
+                service.Log.Warning("Backups have moved to history {History} at {Address}.", end.History.Number, bucket.Address);
         }
 
         (state.End, _draft, _seen) = (end, new SegmentDraft(header), TimeSpan.MinValue);

@@ -10,7 +10,7 @@ namespace Raft.Actors.Tests.Archives;
 
 /// <summary>A service of one group. Each command is a letter, and the state is all of them. All have the same journal.</summary>
 internal sealed class FakeService(FakeStorage storage, string letters)
-    : LoggingAdapterBase(DefaultLogMessageFormatter.Instance), IArchivedService, IArchivedGroup
+    : LoggingAdapterBase(SemanticLogMessageFormatter.Instance), IArchivedService, IArchivedGroup
 {
     private static readonly ClusterId Cluster = new("shop");
     private static readonly Term Term = new(1);

@@ -163,6 +163,7 @@ public sealed class HistoryClaimTests
         _storage.Run(seconds: 130);
 
         Assert.Equal(("ab", "abcde"), (await _storage.RestoreAsync(at: before), await _storage.RestoreAsync()));
+        Assert.Contains("moved to history 1", service.Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
