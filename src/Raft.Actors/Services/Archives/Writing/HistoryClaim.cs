@@ -19,6 +19,9 @@ internal sealed record ArchiveEnd(StoredHistory History, SegmentHeader Header)
 /// </summary>
 internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQueue cuts, ArchiveTags tags, bool isOfNodeProgram)
 {
+    /// <summary>A service whose log is older than this would have backups, unless they were just turned on.</summary>
+    private static readonly TimeSpan FirstStart = TimeSpan.FromMinutes(1);
+
     /// <summary>The number of the history that it has opened last.</summary>
     private int _tested;
 
@@ -82,6 +85,10 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         service.Log.Info("The backups of this service are history {History} at {Address}.", mark.Number, bucket.Address);
         if (mark.Number > 1 && (!mark.IsSuccessor || all.Count == 0))
             service.Log.Warning("{Address} has backups of another service, or has lost those of this one.", bucket.Address);
+        else if (all.Count == 0 && cut.Groups.Any(group => group.Last.Time > FirstStart))
+            service.Log.Warning(
+                "{Address} is empty, but this service has run before. If it had backups, check the address or the mount.",
+                bucket.Address);
         await TestAsync(mark, stop).ConfigureAwait(false);
         return new ArchiveEnd(claimed, new SegmentHeader());
     }

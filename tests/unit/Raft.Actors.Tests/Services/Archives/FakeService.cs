@@ -48,6 +48,8 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public IEnumerable<NodeId> Nodes => [Self];
 
+    public TimeSpan LogTime { get; init; }
+
     public TimeSpan Now => storage.Now;
 
     public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch.AddYears(57) + Now;
@@ -107,7 +109,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Warnings += message;
 
-    private static LogPoint PointAt(long index) => new(new LogIndex(index), Term, TimeSpan.Zero);
+    private LogPoint PointAt(long index) => new(new LogIndex(index), Term, LogTime);
 
     private object Answer(object message)
     {

@@ -166,6 +166,16 @@ public sealed class HistoryClaimTests
         Assert.Contains("moved to history 1", service.Warnings, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(2, true)]
+    public void An_empty_address_gets_a_warning_unless_the_service_is_new(int minutes, bool warns)
+    {
+        var service = new FakeService(_storage, "ab") { LogTime = TimeSpan.FromMinutes(minutes) }.Start();
+
+        Assert.Equal(warns, service.Warnings.Contains("check the address or the mount", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_node_without_a_key_writes_nothing_to_an_encrypted_address()
     {
