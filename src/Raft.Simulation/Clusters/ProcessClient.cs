@@ -37,17 +37,11 @@ internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ClientRequest request, CancellationToken cancellationToken)
-    {
-        var applied = (CommandApplied)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
-        return new(applied.Index, applied.Term, applied.Result);
-    }
+    private async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ClientRequest request, CancellationToken stop) =>
+        ClientResults.AppliedOf(await SubmitAsync(request, stop).ConfigureAwait(false));
 
-    private async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ClientRequest request, CancellationToken cancellationToken)
-    {
-        var answered = (QueryAnswered)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
-        return new(answered.AppliedIndex, answered.Result);
-    }
+    private async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ClientRequest request, CancellationToken stop) =>
+        ClientResults.AnsweredOf(await SubmitAsync(request, stop).ConfigureAwait(false));
 
     private async Task<ClientReply> SubmitAsync(ClientRequest request, CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using static Raft.Actors.Clients.ClientResults;
 
 namespace Raft.Actors.Clients;
 
@@ -116,18 +117,6 @@ public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
     {
         _isDisposed = true;
         _system.Stop(_actor);
-    }
-
-    private static Applied<ReadOnlyMemory<byte>> AppliedOf(ClientReply reply)
-    {
-        var applied = (CommandApplied)reply;
-        return new(applied.Index, applied.Term, applied.Result);
-    }
-
-    private static Answered<ReadOnlyMemory<byte>> AnsweredOf(ClientReply reply)
-    {
-        var answered = (QueryAnswered)reply;
-        return new(answered.AppliedIndex, answered.Result);
     }
 
     /// <summary>The only asynchronous method on the way of a request, because each one allocates.</summary>
