@@ -20,7 +20,7 @@ internal sealed class PersistenceMachine : ICapturingStateMachine, ISizedStateMa
     /// <summary>A skipped command would take acknowledged events away from later ones.</summary>
     public Capabilities Capabilities => new()
     {
-        Stored = new(_tables.State, () => Store.CaptureHead(), _tables.Summarize, _tables.Resume),
+        Stored = new(_tables.State, () => Store.CaptureHead(), _tables.Summarize, _tables.Resume) { MostlyAppends = true },
         Skipping = new(() => false),
         Waiting = new(TryBeginQuery, Attach),
     };

@@ -96,7 +96,8 @@ internal sealed class StoreCommitter
     private bool IsLarge =>
         _setup.Folder.IsDurable && (_open is not null || _arriving is not null || Buffered >= _setup.AfterBytes);
 
-    private bool IsTailDue => _tailPause is null && IsLarge && Buffered >= Math.Max(_setup.Folder.TailBytes, _startBytes);
+    private bool IsTailDue => (_tailPause is null || _machine.MostlyAppends) && IsLarge
+        && Buffered >= Math.Max(_setup.Folder.TailBytes, _startBytes);
 
     /// <summary>Continues from a store, whose sessions and head the state machine has restored.</summary>
     public void Resume(OpenStore opened)

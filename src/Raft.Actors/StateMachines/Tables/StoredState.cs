@@ -12,7 +12,11 @@ namespace Raft.Actors.Tables;
 /// <param name="Summarize">Adds the totals that restoring the rows would add up.</param>
 /// <param name="Resume">Takes those totals back.</param>
 internal sealed record StoredState(
-    StateTables Tables, Func<IStateCapture> CaptureHead, Action<Totals> Summarize, Action<Totals> Resume);
+    StateTables Tables, Func<IStateCapture> CaptureHead, Action<Totals> Summarize, Action<Totals> Resume)
+{
+    /// <summary>Whether its rows are hardly ever replaced, so that keeping them in memory for longer saves no writes.</summary>
+    public bool MostlyAppends { get; init; }
+}
 
 /// <summary>Named numbers that are stored with each commit. One that is missing is 0.</summary>
 internal sealed class Totals(IDictionary<string, long> numbers)

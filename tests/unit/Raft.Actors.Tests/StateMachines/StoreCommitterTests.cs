@@ -21,7 +21,7 @@ public sealed class StoreCommitterTests : PatientTestKit
         : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
     {
         IgnoreMessages(message => message is StoreRoomMeasured);
-        _machine = ActorOfAsTestActorRef<Machine>(Props.Create<Machine>(), TestActor);
+        _machine = NewMachine(mostlyAppends: false);
     }
 
     [Fact]
@@ -47,6 +47,21 @@ public sealed class StoreCommitterTests : PatientTestKit
         ExpectCommitOf(2);
     }
 
+    [Fact]
+    public void Rows_that_are_only_appended_do_not_pile_up_in_memory_meanwhile()
+    {
+        var journal = NewMachine(mostlyAppends: true);
+        journal.Tell(LongTail);
+        ExpectCommitOf(1);
+
+        journal.Tell(LongTail);
+
+        ExpectCommitOf(2);
+    }
+
+    private TestActorRef<Machine> NewMachine(bool mostlyAppends) =>
+        ActorOfAsTestActorRef<Machine>(Props.Create<Machine>(mostlyAppends), TestActor);
+
     private void Advance(int seconds) => ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(seconds));
 
     /// <summary>The machine runs on the test's thread, so whatever it has sent comes before the mark.</summary>
@@ -68,11 +83,11 @@ public sealed class StoreCommitterTests : PatientTestKit
     /// <summary>Applies an entry for each number, which adds a row of that size.</summary>
     private sealed class Machine : ReceiveActor
     {
-        public Machine()
+        public Machine(bool mostlyAppends)
         {
             var (tables, index) = (new StateTables(), 0L);
             var rows = tables.Add(1, new RowFormat<int>(static (_, _, _) => { }, static _ => 0, static size => size));
-            var state = new StoredState(tables, rows.Capture, _ => { }, _ => { });
+            var state = new StoredState(tables, rows.Capture, _ => { }, _ => { }) { MostlyAppends = mostlyAppends };
             var committer = new StoreCommitter(state, new StoreSetup(new FakeStore(), FirstId: 1, AfterBytes: 1), Context)
             {
                 Sessions = _ => new SessionsState(TimeSpan.Zero, SessionLimits.Default, [], []),
