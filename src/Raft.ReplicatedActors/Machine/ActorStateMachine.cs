@@ -312,10 +312,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         {
             case ActorCommand.CommandOneofCase.Call when !_store.LogsDecisions:
                 return _replayed.Handle(context, command.Call, isSkipped);
-            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
-                _store.Calls.Release(command.Call);
-                if (_store.Slots.IsPrepared) _store.Calls.ShutOutFormerOwners(command.Call);
-                break;
+            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0: _store.Release(command.Call); break;
 
             case ActorCommand.CommandOneofCase.Call when command.Call.Resolve is not null && _store.Format >= Formats.Inboxes:
                 return _store.Inboxes.Resolve(context, command.Call);

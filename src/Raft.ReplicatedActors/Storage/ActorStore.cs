@@ -113,6 +113,13 @@ internal sealed class ActorStore
                 $"the actors have version {version}, and this program has version {_catalog.Version}; start the newer program");
     }
 
+    /// <summary>Forgets the answers to a handler that has ended, and shuts out its earlier runs.</summary>
+    public void Release(Call release)
+    {
+        Calls.Release(release);
+        if (Slots.IsPrepared) Calls.ShutOutFormerOwners(release);
+    }
+
     /// <exception cref="InvalidOperationException">This release can't apply the entries that follow.</exception>
     public void RaiseFormat(int format) => Format = format <= Formats.Latest
         ? Math.Max(Format, format)

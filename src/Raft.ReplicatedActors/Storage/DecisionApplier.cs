@@ -66,6 +66,7 @@ internal sealed class DecisionApplier(
         for (var i = 0; i < decision.Changes.Count; i++)
             Apply(context, decision.Changes[i], i == decision.Changes.Count - 1 ? envelope : InTransaction, outcome);
         for (var i = 0; i < decision.Effects.Count; i++) context.Emit(decision.Effects[i].Memory);
+        if (!decision.Release.IsEmpty) store.Release(Call.Parser.ParseFrom(decision.Release));
         answer = decision.Outcome.Memory;
         return true;
     }

@@ -115,7 +115,12 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
                 CallerSlots = slots,
             };
             release.Released.Add(ofGroup.Select(call => ActorKey.Bytes(call.Id)));
-            decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());
+
+            // An effect costs two more commits, but it can follow an actor that moves.
+            var staysHere = store.Format >= Formats.Rows && ofGroup.Key == job.Host.Group && job.Sequencer.IsLeaving is null
+                && ofGroup.All(call => own.OwnerOf(call.Slot) == ofGroup.Key);
+            if (staysHere) decision.Release = release.ToByteString();
+            else decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());
         }
     }
 

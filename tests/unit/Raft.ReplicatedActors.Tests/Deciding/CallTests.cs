@@ -60,8 +60,25 @@ public sealed class CallTests : WorkerTests
     }
 
     [Fact]
-    public async Task The_callers_decision_releases_the_answers_and_shuts_out_the_late_call_of_a_former_leader()
+    public async Task A_call_within_the_group_costs_one_entry_for_each_actor()
     {
+        var work = new Work(Script(async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
+        Now(Get("ann").AskAsync(work));
+        var before = Node.Log.Count;
+
+        Now(Get("ann").AskAsync(work));
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, 0), (Node.Log.Count - before, Header().Calls.Count));
+    }
+
+    [Theory]
+    [InlineData(Formats.Inboxes, 1)]
+    [InlineData(Formats.Rows, 0)]
+    public async Task The_callers_decision_releases_the_answers_and_shuts_out_the_late_call_of_a_former_leader(
+        int format, int answersBeforeDelivery)
+    {
+        Node.MembersFormat = format;
         _ = WorkAsync("ann", async (_, context) =>
         {
             await context.Get<Worker>("bob").AskAsync(new Add(1));
@@ -72,7 +89,7 @@ public sealed class CallTests : WorkerTests
         (late.Kind, late.Name, late.Type, late.Message) = ("Worker", "bob", "Add", ByteString.CopyFromUtf8("""{"Count":1}"""));
         Node.FailOver();
         OpenGate();
-        Assert.Single(Header().Calls);
+        Assert.Equal(answersBeforeDelivery, Header().Calls.Count);
 
         await Bank.DeliverAsync();
         await Bank.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = late }.ToByteArray(), CancellationToken.None);
