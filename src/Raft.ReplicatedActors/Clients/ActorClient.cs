@@ -1,4 +1,3 @@
-using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
@@ -8,6 +7,7 @@ using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Clients;
@@ -289,12 +289,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             var answer = consistency is { } recent
                 ? (await QueryAsync(slot, call, recent, mayStayHere, cancellationToken).ConfigureAwait(false)).Answer
                 : (await ProposeAsync(slot, call, key, cancellationToken).ConfigureAwait(false)).Result;
-            var outcome = Outcome.Parser.ParseFrom(answer.Span);
+            var outcome = Outcomes.Parse(answer);
             if (mayStayHere && outcome.Setback == Setback.Unsupported)
             {
                 // During a deploy, the leader's build may have written what this one can't read.
                 var ofLeader = QueryAsync(slot, call, ReadConsistency.Linearizable, mayStayHere: false, cancellationToken);
-                outcome = Outcome.Parser.ParseFrom((await ofLeader.ConfigureAwait(false)).Answer.Span);
+                outcome = Outcomes.Parse((await ofLeader.ConfigureAwait(false)).Answer);
             }
 
             if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
@@ -360,7 +360,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         int slot, Call call, ReadConsistency consistency, bool mayStayHere, CancellationToken cancellationToken)
     {
         Task<Answered<ReadOnlyMemory<byte>>> Ask() => new Route(router, router.Retry, slot) { MayStayHere = mayStayHere }
-            .QueryAsync(new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
+            .QueryAsync(Written.From(new ActorQuery { Call = call }), consistency, cancellationToken);
         return IsLarge(call) ? SendLargeAsync(call, Ask) : Ask();
     }
 
@@ -419,7 +419,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var outer = ReferenceConverter.Exchange(Whole ?? this);
         try
         {
-            return catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
+            return catalog.Codec.ReadShared<T>(bytes);
         }
         finally
         {

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Reflection;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -87,7 +87,7 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
     public override IEnumerable<Type> Types =>
         typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];
 
-    public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => codec.Write((TMessage)message);
+    public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => codec.WriteShared((TMessage)message);
 
     public override object Decode(IRaftCodec codec, ReadOnlyMemory<byte> message) => Read(codec, message)!;
 
@@ -105,10 +105,10 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
         Write(codec, await _handle((TActor)actor, Read(codec, message), context).ConfigureAwait(true));
 
     private static ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result) =>
-        typeof(TResult) == typeof(NoResult) ? default : codec.Write(result);
+        typeof(TResult) == typeof(NoResult) ? default : codec.WriteShared(result);
 
     private TMessage Read(IRaftCodec codec, ReadOnlyMemory<byte> message) =>
-        codec.Read<TMessage>(new ReadOnlySequence<byte>(message)) ?? throw new FormatException($"A {Name} is null.");
+        codec.ReadShared<TMessage>(message) ?? throw new FormatException($"A {Name} is null.");
 }
 
 /// <summary>Stands for the result of a command that has none.</summary>

@@ -14,7 +14,8 @@ internal static class Entries
     public static ActorCommand? ParseCommand(ReadOnlyMemory<byte> bytes) => ActorCommand.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns a query; null if the bytes are none.</summary>
-    public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => ActorQuery.Parser.ParseOrNull(bytes.Span);
+    public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) =>
+        Written.TryGet<ActorQuery>(bytes, out var query) ? query : ActorQuery.Parser.ParseOrNull(bytes.Span);
 
     /// <summary>Returns what moves with slots; null if the bytes are none.</summary>
     public static HandoffData? ParseHandoff(ReadOnlyMemory<byte> bytes) => HandoffData.Parser.ParseOrNull(bytes.Span);

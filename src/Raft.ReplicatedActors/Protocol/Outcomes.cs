@@ -11,6 +11,9 @@ internal static class Outcomes
 
     public static Outcome Done(ReadOnlyMemory<byte> result) => new() { Result = UnsafeByteOperations.UnsafeWrap(result) };
 
+    public static Outcome Parse(ReadOnlyMemory<byte> bytes) =>
+        Written.TryGet<Outcome>(bytes, out var outcome) ? outcome : Outcome.Parser.ParseFrom(bytes.Span);
+
     public static Outcome Refused(string why) => new() { Refused = why };
 
     public static Outcome Failed(string why) => new() { Failed = why };
@@ -65,7 +68,7 @@ internal static class Outcomes
     /// <summary>Returns the result.</summary>
     /// <exception cref="ActorRefusedException">The actor refused.</exception>
     /// <exception cref="ActorFailedException">The actor failed.</exception>
-    public static ReadOnlyMemory<byte> ResultOf(ReadOnlyMemory<byte> bytes) => ResultOf(Outcome.Parser.ParseFrom(bytes.Span));
+    public static ReadOnlyMemory<byte> ResultOf(ReadOnlyMemory<byte> bytes) => ResultOf(Parse(bytes));
 
     /// <inheritdoc cref="ResultOf(ReadOnlyMemory{byte})"/>
     public static ReadOnlyMemory<byte> ResultOf(Outcome outcome) =>

@@ -21,7 +21,9 @@ internal static class Slot
     /// <param name="groups">The number of first groups.</param>
     public static int Of(string key, int groups)
     {
-        var (rest, group) = Math.DivRem(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(key)), (uint)groups);
+        Span<byte> buffer = stackalloc byte[128];
+        var bytes = Encoding.UTF8.TryGetBytes(key, buffer, out var length) ? buffer[..length] : Encoding.UTF8.GetBytes(key);
+        var (rest, group) = Math.DivRem(XxHash3.HashToUInt64(bytes), (uint)groups);
         return ((int)group * PerFirstGroup) + (int)(rest % PerFirstGroup);
     }
 

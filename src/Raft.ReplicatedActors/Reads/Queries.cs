@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -120,7 +121,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         scheduler.OnEnded(job);
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
-        if (store.Rows.Views.Close(job.Before)) job.Pending.Answer(job.Outcome.ToByteArray());
+        if (store.Rows.Views.Close(job.Before)) job.Pending.Answer(Written.From(job.Outcome));
         else job.Pending.Overload();
         if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
         if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
@@ -171,7 +172,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         {
             var (actor, state) = (instance.Actor, stored.State);
             if (Kind.Factory.LikelyAliases.Length > 0) instance.FilledFrom = state;
-            if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
+            if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && RuntimeHelpers.Equals(value, actor.CurrentState))
+                return;
             base.Load(instance, stored);
             var codec = StateCodec.Of(Scheduler.Catalog.Codec);
             instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;

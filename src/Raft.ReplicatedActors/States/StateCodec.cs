@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -41,7 +42,16 @@ internal sealed class StateCodec : IStateCodec
             return;
         }
 
-        bytes.Write(WriteChecked(value, isState: false));
+        bytes.Write(WriteChecked(value, isState: false, out _));
+    }
+
+    /// <inheritdoc cref="SharedValues"/>
+    public ReadOnlyMemory<byte> WriteMessage<T>(T value)
+    {
+        if (_json is null) return Plain.Write(value);
+
+        var written = WriteChecked(value, isState: false, out var needsNoCopy);
+        return needsNoCopy ? Written.From(value, written) : written;
     }
 
     /// <inheritdoc/>
@@ -72,7 +82,7 @@ internal sealed class StateCodec : IStateCodec
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
-        var written = WriteChecked(state, isState: true);
+        var written = WriteChecked(state, isState: true, out _);
         return unknown is UnknownMembers members ? members.AddTo(written, KnownOf<T>(members)) : written;
     }
 
@@ -103,7 +113,7 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>
     /// The one way of every value. Reading it back costs more than writing it, so that is left out where its type has a proof.
     /// </summary>
-    private byte[] WriteChecked<T>(T value, bool isState, bool hasOptionalFields = false)
+    private byte[] WriteChecked<T>(T value, bool isState, out bool needsNoCopy, bool hasOptionalFields = false)
     {
         var graph = _json!.GraphOf(typeof(T));
         byte[] written;
@@ -117,9 +127,10 @@ internal sealed class StateCodec : IStateCodec
             throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, value, PathOf<T>(isState)));
         }
 
-        if (!isInDoubt && !graph.MayDiffer && written.AsSpan().IndexOf(ReplacementCharacter) < 0 && !HasReference(written)
-            && !(isState && Sharing.IsIn(graph, value)))
-            return written;
+        var isRestored = !isInDoubt && !graph.MayDiffer && written.AsSpan().IndexOf(ReplacementCharacter) < 0
+            && !HasReference(written) && !(isState && Sharing.IsIn(graph, value));
+        needsNoCopy = isRestored && graph.NeedsNoCopy;
+        if (isRestored) return written;
         var differences = new Differences(keepsIdentity: isState, hasOptionalFields);
         var why = ReadBack<T>(written, out var copy) ?? differences.Find(graph.Root, value, copy, PathOf<T>(isState));
         if (why is null && !differences.HasExcused) return written;
@@ -127,7 +138,7 @@ internal sealed class StateCodec : IStateCodec
         if (!graph.HasOptionalFields || hasOptionalFields) return isKept ? written : throw new ActorDefinitionException(why!);
         try
         {
-            return WriteChecked(value, isState, hasOptionalFields: true);
+            return WriteChecked(value, isState, out _, hasOptionalFields: true);
         }
         catch (ActorDefinitionException) when (why is null)
         {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -30,6 +31,8 @@ internal sealed class TypeGraph
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
         IsValue = IsImmutable && types.All(type => type is { Element: null, Identity.IsEquality: false });
+        NeedsNoCopy = IsImmutable && !MayDiffer && !HasOptionalFields && !types.Any(type => type.IsUnordered
+            || type.Type.IsInterface || type.Type == typeof(JsonElement) || Fields.Of(type.Type).Any(IsIgnoredByProgram));
     }
 
     public StoredType Root { get; }
@@ -54,6 +57,12 @@ internal sealed class TypeGraph
 
     /// <summary>Whether it is immutable, and equals its copy.</summary>
     public bool IsValue { get; }
+
+    /// <summary>
+    /// Whether a value can stand for the copy that JSON would make. A <see cref="JsonElement"/> ends with its document, an
+    /// interface may hide a mutable class, and the copy lacks ignored members.
+    /// </summary>
+    public bool NeedsNoCopy { get; }
 
     /// <summary>Whether two paths may lead to one value of the type, in a way that matters.</summary>
     public bool MayBeShared(StoredType type) => _shareable.Contains(type);

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Akka.Dispatch;
+using Raft.Actors.Dispatching;
 
 namespace Raft.ReplicatedActors.Workers;
 
@@ -50,7 +52,8 @@ internal sealed class WorkerPool
             _watchdog.Start();
         }
 
-        woken?.Wake();
+        // A turn often starts many handlers. Woken at once, the worker would fall asleep again after each of them.
+        if (woken is not null && !RunBatch.TryAdd(new ActionRunnable(woken.Wake))) woken.Wake();
     }
 
     /// <summary>Ends a worker's stretch, and waits for its next one.</summary>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
@@ -9,6 +8,7 @@ using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
@@ -259,7 +259,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         try
         {
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
-            return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
+            return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.ReadShared<T>(result);
         }
         catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
         {

@@ -62,7 +62,7 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
     {
         public SharedRead Shared => shared;
 
-        public void Answer(ReadOnlyMemory<byte> answer) => runner.Resume(() => SetResult(Outcome.Parser.ParseFrom(answer.Span)));
+        public void Answer(ReadOnlyMemory<byte> answer) => runner.Resume(() => SetResult(Outcomes.Parse(answer)));
 
         public void Refuse(string why, byte[]? redirect) => Overload();
 

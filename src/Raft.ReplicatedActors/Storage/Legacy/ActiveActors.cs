@@ -13,32 +13,41 @@ internal sealed class ActiveActors(int max, Action<ActorInstance> end)
     private readonly Dictionary<string, LinkedListNode<Active>> _byKey = new(StringComparer.Ordinal);
     private readonly LinkedList<Active> _order = new();
 
-    /// <summary>Removes an actor without ending it.</summary>
+    /// <summary>
+    /// Removes an actor without ending it. Its entry stays, because a new one for each use would survive collections.
+    /// </summary>
     public ActorInstance? Take(string key)
     {
-        if (!_byKey.Remove(key, out var node)) return null;
-        _order.Remove(node);
-        return node.Value.Actor;
+        if (!_byKey.TryGetValue(key, out var node)) return null;
+        (var actor, node.ValueRef.Actor) = (node.Value.Actor, null);
+        return actor;
     }
 
     public void Add(string key, ActorInstance actor)
     {
-        Forget(key);
-        _byKey.Add(key, _order.AddLast(new Active(key, actor)));
+        if (_byKey.TryGetValue(key, out var node)) Drop(node);
+        else _byKey.Add(key, node = new(new Active(key, Actor: null)));
+        node.ValueRef.Actor = actor;
+        _order.AddLast(node);
         if (_byKey.Count > max) Forget(_order.First!.Value.Key);
     }
 
     public void Forget(string key)
     {
-        if (Take(key) is { } actor) end(actor);
+        if (_byKey.Remove(key, out var node)) Drop(node);
     }
 
     public void Clear()
     {
-        foreach (var active in _order) end(active.Actor);
+        while (_order.First is { } node) Drop(node);
         _byKey.Clear();
-        _order.Clear();
     }
 
-    private sealed record Active(string Key, ActorInstance Actor);
+    private void Drop(LinkedListNode<Active> node)
+    {
+        _order.Remove(node);
+        if (node.Value.Actor is { } actor) end(actor);
+    }
+
+    private record struct Active(string Key, ActorInstance? Actor);
 }

@@ -12,8 +12,8 @@ namespace Raft.Host.Tests.Costs;
 public sealed class ReadCostTests(ITestOutputHelper output)
 {
     [Theory, Trait(Lane.Name, Lane.CI)]
-    [InlineData(ReadConsistency.Linearizable, 17_000, 18, 2)]
-    [InlineData(ReadConsistency.Stale, 8_200, 9, 0)]
+    [InlineData(ReadConsistency.Linearizable, 16_000, 18, 2)]
+    [InlineData(ReadConsistency.Stale, 7_200, 9, 0)]
     public async Task A_query_costs_one_round_trip_at_most(ReadConsistency consistency, int bytes, int mailboxRuns, int frames)
     {
         await using var service = new SteppedService((akka, join) => akka.WithReplicatedActors("tallies", actors =>
