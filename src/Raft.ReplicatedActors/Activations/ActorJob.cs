@@ -64,6 +64,12 @@ internal sealed class ActorJob(
     /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
     public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
 
+    /// <summary>The key of the actor whose handler waits for this job; null if none does.</summary>
+    public string? CallerKey => Call.Chain is [.., var caller] ? caller : null;
+
+    /// <summary>The keys of the actors that its transaction locks before the handler runs, in this order.</summary>
+    public IReadOnlyList<string> FirstLocks { get; set; } = [];
+
     /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
     public bool HasInnerChanges { get; set; }
 
@@ -162,6 +168,7 @@ internal sealed class ActorJob(
     public ActorJob Again() => new(sequencer, Scheduler, activation, Call, (Kind, Handler))
     {
         Number = Number,
+        FirstLocks = FirstLocks,
         Command = Command,
         Dated = Dated,
         Timer = Timer,
@@ -171,6 +178,14 @@ internal sealed class ActorJob(
         Version = Version,
         UtcNow = UtcNow,
     };
+
+    /// <summary>Makes a call within the job's transaction. Thread-safe.</summary>
+    public Task<Outcome> JoinAsync(Call inner, bool isCommand)
+    {
+        var answer = new TaskCompletionSource<Outcome>();
+        Scheduler.Turns.Post(() => sequencer.Join(this, inner, isCommand, answer));
+        return answer.Task;
+    }
 
     /// <summary>Makes followers of the jobs that wait behind this one.</summary>
     public void AddFollowers()

@@ -46,7 +46,7 @@ internal sealed class CommandSequencer
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         _locks = new TransactionLocks(scheduler, Wake);
-        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, scheduler.Host, scheduler.Turns));
+        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
@@ -174,6 +174,7 @@ internal sealed class CommandSequencer
         transaction.OnCalled(job);
         Pump(activation);
         _locks.BreakCycles(transaction);
+        if (activation.Joining is { Count: > 0 }) Cycles.Watch(activation);
     }
 
     /// <summary>Refuses a job in the queue of a busy actor. That changes nothing, so it need not wait its turn.</summary>
@@ -356,6 +357,7 @@ internal sealed class CommandSequencer
         _scheduler.Host.Hold.OnQueued(next);
         _scheduler.Host.Hold.Leave(job);
         job.Activation.Waiting.AddFirst(next);
+        foreach (var call in job.Transaction.YieldsTo.Reverse()) JobPicker.Prefer(call);
         foreach (var held in job.Transaction.Held) Settle(held, isApplied: true);
     }
 

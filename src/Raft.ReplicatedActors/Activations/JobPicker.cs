@@ -45,6 +45,23 @@ internal sealed class JobPicker(
         return job;
     }
 
+    /// <summary>Makes a call the next job of its actor, if it still waits.</summary>
+    public static void Prefer(ActorJob call)
+    {
+        var activation = call.Activation;
+        if (activation.Joining?.Remove(call) == true)
+        {
+            activation.Joining.Insert(0, call);
+            activation.Overtakings = 0;
+        }
+        else if (activation.Waiting.Contains(call))
+        {
+            activation.Waiting.Remove(call);
+            activation.Waiting.AddFirst(call);
+            activation.Overtakings = MaxOvertakings;
+        }
+    }
+
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
     public bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
         && activation.Waiting.MayExceed(scheduler.Turns, GiveBack);

@@ -309,9 +309,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         if (!transaction.TryCount())
             throw Refusal($"A transaction can make at most {Transaction.MaxCalls} calls.");
         if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
-        var answer = new TaskCompletionSource<Outcome>();
-        job.Scheduler.Turns.Post(() => caller.Sequencer.Join(caller, call, isCommand, answer));
-        return answer.Task;
+        return caller.JoinAsync(call, isCommand);
     }
 
     /// <summary>A query is sent although its answer is known: returning at once would reorder parallel branches.</summary>

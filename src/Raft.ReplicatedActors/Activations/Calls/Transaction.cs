@@ -46,6 +46,9 @@ internal sealed class Transaction(ActorJob root, string key)
     /// </summary>
     public bool Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The calls of a handler outside it to which it gives way.</summary>
+    public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
+
     /// <summary>The changes of the calls; none if the transaction has failed.</summary>
     public List<ActorChange> Changes { get; } = [];
 
@@ -55,6 +58,19 @@ internal sealed class Transaction(ActorJob root, string key)
     /// <summary>Counts a call. Thread-safe.</summary>
     /// <returns>False if there are too many.</returns>
     public bool TryCount() => Interlocked.Increment(ref _calls) <= MaxCalls;
+
+    /// <summary>
+    /// Takes the command's <see cref="ActorJob.FirstLocks"/>, by calls that have no handler. On the handler's thread.
+    /// </summary>
+    public async Task LockFirstAsync()
+    {
+        foreach (var (kind, name) in root.FirstLocks.Select(ActorKey.Parse))
+        {
+            await root.JoinAsync(new Call { Kind = kind, Name = name, Chain = { root.Key } }, isCommand: false)
+                .ConfigureAwait(true);
+            if (Yields || root.IsEnded) throw new OperationCanceledException(Ended);
+        }
+    }
 
     public void Hold(Activation activation)
     {

@@ -27,12 +27,29 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
     /// <summary>Call it when a transaction has begun to wait, or others for it. Any new cycle then leads through it.</summary>
     public void BreakCycles(Transaction transaction)
     {
-        while (transaction.Waiting.Count > 0 && YoungestInCycleOf(transaction) is { } youngest)
-        {
-            youngest.Yields = true;
-            Withdraw(youngest);
-            scheduler.Turns.Schedule(Grace, () => youngest.Root.Abandon(Transaction.Ended));
-        }
+        while (transaction.Waiting.Count > 0 && YoungestInCycleOf(transaction) is { } youngest) Yield(youngest);
+    }
+
+    /// <summary>
+    /// Ends a deadlock with a command, which can't run again. The next run first locks the actors that this one waits for, or it
+    /// would meet their next command in the same way.
+    /// </summary>
+    /// <param name="transaction">The one that gives way.</param>
+    /// <param name="calls">The calls that wait for one of its actors.</param>
+    public void GiveWay(Transaction transaction, IReadOnlyList<ActorJob> calls)
+    {
+        if (!transaction.IsHeldUp) return;
+        var awaited = transaction.Waiting.Where(call => call.Activation.Holder != transaction).Select(call => call.Key);
+        transaction.Root.FirstLocks = [.. awaited.Union(transaction.Root.FirstLocks).Take(Transaction.MaxCalls)];
+        transaction.YieldsTo = calls;
+        Yield(transaction);
+    }
+
+    /// <summary>Refuses a call that waits for another branch of its own transaction.</summary>
+    public void Refuse(ActorJob call, Outcome refusal)
+    {
+        call.Transaction!.Take(call).Conclude(refusal, isHandled: false);
+        scheduler.Answer(call.Inner!.Value.Answer, call.Transaction.OnAnswered(call));
     }
 
     /// <summary>Fails the calls of a transaction that have not started.</summary>
@@ -43,6 +60,13 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
             scheduler.Answer(transaction.Take(call).Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
             scheduler.Turns.Post(() => wake(call.Activation));
         }
+    }
+
+    private void Yield(Transaction transaction)
+    {
+        transaction.Yields = true;
+        Withdraw(transaction);
+        scheduler.Turns.Schedule(Grace, () => transaction.Root.Abandon(Transaction.Ended));
     }
 
     private static Transaction? YoungestInCycleOf(Transaction first)

@@ -4,15 +4,16 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
+/// <param name="locks">The term's transactions.</param>
 /// <summary>
 /// Finds handlers that began apart and now wait for each other. An actor that has a handler's call in its queue, and waits
-/// itself, follows the waits from leader to leader (edge chasing, after Chandy, Misra and Haas). If they lead to that caller, the
-/// call is refused before it has begun. Used on the turn, for one term.
+/// itself, follows the waits from leader to leader (edge chasing, after Chandy, Misra and Haas). If they lead to that caller, a
+/// transaction in the cycle gives way, or else the call is refused before it has begun. Used on the turn, for one term.
 /// </summary>
 /// <param name="sequencer">The leader's term.</param>
 /// <param name="host">What the process provides.</param>
 /// <param name="turns">The state machine's turns.</param>
-internal sealed class WaitCycles(CommandSequencer sequencer, ActorHost host, IStateMachineTurns turns)
+internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks locks, ActorHost host, IStateMachineTurns turns)
 {
     /// <summary>The number of actors that one search asks.</summary>
     private const int MaxAsked = 64;
@@ -39,31 +40,56 @@ internal sealed class WaitCycles(CommandSequencer sequencer, ActorHost host, ISt
 
     /// <summary>Returns what an actor waits for.</summary>
     /// <param name="activation">Null if it has no work.</param>
-    public ActorWaits WaitsOf(Activation? activation)
+    /// <param name="maxCallers">How many callers to name at most.</param>
+    public ActorWaits WaitsOf(Activation? activation, int maxCallers = MaxAsked)
     {
         var waits = new ActorWaits { Term = sequencer.Term.Value };
         if (activation is null) return waits;
         var root = activation.Running is null ? activation.Holder?.Root : null;
         waits.Job = (activation.Running ?? root)?.Number ?? 0;
-        waits.Awaited.Add((root is null ? activation.Running?.Calls?.Awaiting() ?? [] : [root.Key]).Take(MaxAsked));
-        waits.Callers.Add(activation.Waiting.Select(CallerOf).OfType<string>().Distinct().Take(MaxAsked));
+        waits.Awaited.Add((root is null ? AwaitedBy(activation.Running) : [root.Key]).Take(MaxAsked));
+        foreach (var call in CallsAt(activation).DistinctBy(call => call.CallerKey).Take(maxCallers))
+        {
+            waits.Callers.Add(call.CallerKey);
+            if (IsLockedOut(call)) waits.LockedOut.Add(call.CallerKey);
+        }
+
         return waits;
     }
 
-    private static string? CallerOf(ActorJob job) => job.Call.Chain is [.., var caller] ? caller : null;
+    private static IEnumerable<string> AwaitedBy(ActorJob? job) =>
+        (job?.Transaction?.Waiting.Where(call => call.Inner!.Value.Caller == job).Select(call => call.Key) ?? [])
+            .Union(job?.Calls?.Awaiting() ?? []);
 
-    /// <summary>Each actor of a cycle that has a call in its queue finds it. Only the one with the last key gives way.</summary>
-    private static bool GivesWay(List<Link> cycle) => cycle.Skip(1).Zip(cycle).All(pair =>
-        !pair.First.Waits.Callers.Contains(pair.Second.Key) || string.CompareOrdinal(pair.First.Key, cycle[0].Key) < 0);
+    /// <summary>A transaction that waits for a command is not among them: such a cycle is broken at another actor.</summary>
+    private static IEnumerable<ActorJob> CallsAt(Activation activation) => activation.Waiting
+        .Where(job => job.CallerKey is not null).Concat(activation is { Holder: not null, Joining: { } joining } ? joining : []);
 
-    private void LookAfter(TimeSpan pause, Activation activation) =>
-        turns.Schedule(pause, () => Look(2 * pause < MaxPause ? 2 * pause : MaxPause, activation));
+    private static bool IsLockedOut(ActorJob call) => call.Activation.Holder is { } holder && holder != call.Transaction;
 
-    private void Look(TimeSpan pause, Activation activation)
+    private static ActorJob? WorkOf(Activation activation) => activation.Holder?.Root ?? activation.Running;
+
+    /// <summary>
+    /// Each actor of a cycle that has a call in its queue finds it. Only one gives way: a locked one if there is any, and among
+    /// equals the one with the last key.
+    /// </summary>
+    private static bool GivesWay(List<Link> cycle) => cycle[0].Key == cycle
+        .Zip(cycle.Prepend(cycle[^1]), (link, caller) => (link.Key, link.Waits, Caller: caller.Key))
+        .Where(one => one.Waits.Callers.Contains(one.Caller))
+        .OrderBy(one => one.Waits.LockedOut.Contains(one.Caller)).ThenBy(one => one.Key, StringComparer.Ordinal).Last().Key;
+
+    private void LookAfter(TimeSpan pause, Activation activation)
     {
-        var own = _isOver || activation.IsEvicted ? null : WaitsOf(activation);
-        if (own is not { Callers.Count: > 0 }) _watched.Remove(activation);
-        else if (own.Awaited.Count == 0) LookAfter(pause, activation);
+        var work = WorkOf(activation);
+        turns.Schedule(pause, () => Look(2 * pause < MaxPause ? 2 * pause : MaxPause, activation, work));
+    }
+
+    private void Look(TimeSpan pause, Activation activation, ActorJob? formerWork)
+    {
+        var own = _isOver || activation.IsEvicted ? null : WaitsOf(activation, maxCallers: int.MaxValue);
+        if (own is null || (own.Callers.Count == 0 && activation.Joining is not { Count: > 0 })) _watched.Remove(activation);
+        else if (WorkOf(activation) != formerWork) LookAfter(FirstPause, activation);
+        else if (own.Awaited.Count == 0 || own.Callers.Count == 0) LookAfter(pause, activation);
         else host.Runner.Resume(() => _ = SearchAsync(activation, own, pause));
     }
 
@@ -116,13 +142,25 @@ internal sealed class WaitCycles(CommandSequencer sequencer, ActorHost host, ISt
     private void OnSearched(Activation activation, List<Link>? cycle, TimeSpan pause)
     {
         if (cycle is not null && !_isOver && !activation.IsEvicted && cycle[0].StillWaitsFor(cycle[1].Key, WaitsOf(activation)))
+            Break(activation, cycle);
+        LookAfter(cycle is null ? pause : FirstPause, activation);
+    }
+
+    private void Break(Activation activation, List<Link> cycle)
+    {
+        ActorJob[] calls = [.. CallsAt(activation).Where(call => call.CallerKey == cycle[^1].Key)];
+        if (Array.Exists(calls, IsLockedOut))
         {
-            var refusal = Refusal(cycle.Select(link => link.Key).Prepend(cycle[^1].Key));
-            foreach (var job in activation.Waiting.Where(job => CallerOf(job) == cycle[^1].Key).ToArray())
-                sequencer.RefuseOutOfTurn(job, refusal);
+            locks.GiveWay(activation.Holder!, calls);
+            return;
         }
 
-        LookAfter(pause, activation);
+        var refusal = Refusal(cycle.Select(link => link.Key).Prepend(cycle[^1].Key));
+        foreach (var call in calls)
+        {
+            if (call.Inner is null) sequencer.RefuseOutOfTurn(call, refusal);
+            else locks.Refuse(call, refusal);
+        }
     }
 
     private readonly record struct Link(string Key, ActorWaits Waits)

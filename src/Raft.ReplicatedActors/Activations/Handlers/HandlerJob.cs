@@ -335,6 +335,7 @@ internal abstract class HandlerJob(
     private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance? instance)
     {
         if (instance is null) return default;
+        if (this is ActorJob { FirstLocks.Count: > 0 }) await Transaction!.LockFirstAsync().ConfigureAwait(true);
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
         instance.TakeInherited();
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;

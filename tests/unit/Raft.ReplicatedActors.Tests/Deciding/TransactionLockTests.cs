@@ -98,6 +98,82 @@ public sealed class TransactionLockTests : WorkerTests
         Assert.Equal(600, Enumerable.Range(0, 5).Sum(i => CountOf($"k/{i}")));
     }
 
+    [Theory]
+    [InlineData("c", false)]
+    [InlineData("c", true)]
+    [InlineData("a", false)]
+    [InlineData("a", true)]
+    public void One_gives_way_to_a_command_that_awaits_a_locked_actor_and_then_goes_before_the_next(string locked, bool isNested)
+    {
+        var nested = new WorkTogether(Script((_, context) => AddAsync(context, locked)));
+        Task<string>[] commands = [.. Enumerable.Range(0, 5).Select(_ => WorkAsync("k/b", async (_, context) =>
+        {
+            await Gate.Task;
+            return await (isNested ? context.Get<Worker>("k/d").AskAsync(nested) : AddAsync(context, locked));
+        }))];
+        var transaction = Get("k/a").AskAsync(new WorkTogether(Script(async (_, context) =>
+        {
+            await AddAsync(context, "c");
+            return await AddAsync(context, "b");
+        })));
+
+        OpenGate();
+        Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.All(commands, one => Now(one));
+        Assert.Equal(("1", 6), (Now(transaction), CountOf("k/a") + CountOf("k/c")));
+        Assert.Empty(Bank.Failures);
+    }
+
+    [Fact]
+    public void One_whose_own_branches_wait_for_each_other_is_refused_without_effect()
+    {
+        Work Calling(string other) => new(Script(async (_, context) =>
+        {
+            await Gate.Task;
+            return await AddAsync(context, other);
+        }));
+        var crossed = Get("k/a").AskAsync(new WorkTogether(Script(async (_, context) => string.Concat(await Task.WhenAll(
+            context.Get<Worker>("k/b").AskAsync(Calling("c")), context.Get<Worker>("k/c").AskAsync(Calling("b")))))));
+
+        OpenGate();
+        Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.Contains("would wait for each other", Thrown<ActorRefusedException>(crossed), StringComparison.Ordinal);
+        Assert.Equal((0, 0), (CountOf("k/b"), CountOf("k/c")));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Among_commands_that_await_in_one_direction_all_take_effect_once(int seed)
+    {
+        var random = new Random(seed);
+        Task<string> Begin(bool isTransaction)
+        {
+            int[] actors = [0, 1, 2, 3, 4, 5];
+            random.Shuffle(actors);
+            if (!isTransaction) Array.Sort(actors, 0, 3);
+            var script = Script(async (_, context) =>
+            {
+                await Gate.Task;
+                return await AddAsync(context, $"{actors[1]}") + await AddAsync(context, $"{actors[2]}");
+            });
+            return Get($"k/{actors[0]}").AskAsync<string>(isTransaction ? new WorkTogether(script) : new Work(script));
+        }
+
+        Task<string>[] all = [.. Enumerable.Range(0, 100).Select(i => Begin(isTransaction: i % 2 == 0))];
+        OpenGate();
+        for (var i = 0; i < 400; i++) Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.All(all, one => Now(one));
+        Assert.Equal(200, Enumerable.Range(0, 6).Sum(i => CountOf($"k/{i}")));
+    }
+
+    private static async Task<string> AddAsync(ActorContext context, string name) =>
+        $"{await context.Get<Worker>($"k/{name}").AskAsync(new Add(1))}";
+
     private Task<string> MoveAsync(string from, string to, Task? first = null) =>
         Get($"k/{from}").AskAsync(new WorkTogether(Script(async (state, context) =>
         {
