@@ -18,6 +18,23 @@ internal static class Doubts
         if (OfDerivedType(json) + OfComparer(json, shape) + OfExtensions(json) is { } notice) json.OnSerializing += notice;
     }
 
+    /// <summary>
+    /// Whether JSON has a replacement for half a surrogate pair, or a local date whose offset may take it out of the calendar.
+    /// </summary>
+    public static bool AreIn(ReadOnlySpan<byte> written) =>
+        written.IndexOf("\\uFFFD"u8) >= 0 || HasOffsetOn("0001-01-01T"u8, written) || HasOffsetOn("9999-12-31T"u8, written);
+
+    private static bool HasOffsetOn(ReadOnlySpan<byte> day, ReadOnlySpan<byte> rest)
+    {
+        while (rest.IndexOf(day) is >= 0 and var at)
+        {
+            rest = rest[(at + day.Length)..].TrimStart("0123456789:."u8);
+            if (rest is [(byte)'+' or (byte)'-', .. var offset] && !offset.StartsWith("00:00"u8)) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>An interface of collections promises only the elements.</summary>
     private static Action<object>? OfDerivedType(JsonTypeInfo json)
     {

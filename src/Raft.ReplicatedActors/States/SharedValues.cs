@@ -5,7 +5,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.States;
 
 /// <summary>
-/// Passes immutable arguments and results within a process as they are. They are still written, so that a value which is too
+/// Passes plain arguments and results within a process as they are. They are still written, so that a value which is too
 /// large or not serializable fails in the same way wherever it is read.
 /// </summary>
 internal static class SharedValues

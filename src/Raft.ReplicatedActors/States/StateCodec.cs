@@ -24,9 +24,6 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>Whether only states are refused.</summary>
     private bool IsAfterCommit { get; init; }
 
-    /// <summary>What the writer puts in place of half a surrogate pair.</summary>
-    private static ReadOnlySpan<byte> ReplacementCharacter => "\\uFFFD"u8;
-
     public static StateCodec Of(IRaftCodec codec) => codec as StateCodec ?? new StateCodec(codec);
 
     /// <summary>Returns a codec for the results of committed commands. A refusal would stop every node.</summary>
@@ -127,7 +124,7 @@ internal sealed class StateCodec : IStateCodec
             throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, value, PathOf<T>(isState)));
         }
 
-        var isRestored = !isInDoubt && !graph.MayDiffer && written.AsSpan().IndexOf(ReplacementCharacter) < 0
+        var isRestored = !isInDoubt && !graph.MayDiffer && !Doubts.AreIn(written)
             && !HasReference(written) && !(isState && Sharing.IsIn(graph, value));
         needsNoCopy = isRestored && graph.NeedsNoCopy;
         if (isRestored) return written;

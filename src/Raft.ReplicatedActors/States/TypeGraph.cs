@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -31,8 +30,7 @@ internal sealed class TypeGraph
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
         IsValue = IsImmutable && types.All(type => type is { Element: null, Identity.IsEquality: false });
-        NeedsNoCopy = IsImmutable && !MayDiffer && !HasOptionalFields && !types.Any(type => type.IsUnordered
-            || type.Type.IsInterface || type.Type == typeof(JsonElement) || Fields.Of(type.Type).Any(IsIgnoredByProgram));
+        NeedsNoCopy = IsImmutable && !MayDiffer && !HasOptionalFields && types.All(IsPassedAsItIs);
     }
 
     public StoredType Root { get; }
@@ -58,10 +56,7 @@ internal sealed class TypeGraph
     /// <summary>Whether it is immutable, and equals its copy.</summary>
     public bool IsValue { get; }
 
-    /// <summary>
-    /// Whether a value can stand for the copy that JSON would make. A <see cref="JsonElement"/> ends with its document, an
-    /// interface may hide a mutable class, and the copy lacks ignored members.
-    /// </summary>
+    /// <summary>Whether a value can stand for the copy that JSON would make.</summary>
     public bool NeedsNoCopy { get; }
 
     /// <summary>Whether two paths may lead to one value of the type, in a way that matters.</summary>
@@ -99,6 +94,18 @@ internal sealed class TypeGraph
     /// <summary>Whether JSON creates objects of this very class, although it may not be sealed.</summary>
     private bool IsReadExactly(Type declared) =>
         _paths.Keys.Any(type => type.Type == declared && type is { Json.Kind: JsonTypeInfoKind.Object, Derived.Length: 0 });
+
+    /// <summary>
+    /// Mappers set even init-only members, so the only class that is shared is a query itself, which no state holds. JSON adjusts
+    /// some local dates, and drops ignored members.
+    /// </summary>
+    private bool IsPassedAsItIs(StoredType stored) => stored.Type is var type && stored.Json.Kind == JsonTypeInfoKind.Object
+        ? (type.IsValueType || (stored == Root && IsQuery(type))) && !Fields.Of(type).Any(IsIgnoredByProgram)
+        : type == typeof(string)
+            || (type.IsValueType && PlainTypes.IsScalar(type) && type != typeof(DateTime) && !PlainTypes.IsJson(type));
+
+    private static bool IsQuery(Type type) =>
+        type.GetInterfaces().Any(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IQuery<>));
 
     private void Count(StoredType type, int paths)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Hosting;
@@ -13,10 +14,10 @@ public sealed class SharedValuesTests
     private static readonly StateCodec Codec = StateCodec.Of(new ReplicatedActorsOptions().Add<Mirror>().ToCatalog().Codec);
 
     [Fact]
-    public async Task A_query_in_the_same_process_copies_neither_an_immutable_argument_nor_its_result()
+    public async Task A_query_in_the_same_process_copies_neither_a_plain_argument_nor_its_result()
     {
         using var bank = new Bank(configure: actors => actors.Add<Mirror>(), decides: true);
-        var sent = new Holder<ImmutableList<string>>(["a"]);
+        var sent = new string('a', 3);
 
         Assert.Same(sent, await bank.Actors.Get<Mirror>("ann").AskAsync(new Reflect(sent)));
     }
@@ -32,6 +33,31 @@ public sealed class SharedValuesTests
         AssertCopied(new ReadOnlyMemory<byte>([1]));
         AssertCopied(new Settable());
     }
+
+    [Fact]
+    public void A_record_is_copied_because_a_mapper_can_set_its_members()
+    {
+        var sent = new Price(1);
+
+        Assert.NotSame(sent, Pass(sent));
+        AssertCopied(sent);
+        AssertCopied(ImmutableArray.Create(1));
+    }
+
+    [Fact]
+    public void A_value_that_JSON_may_adjust_is_copied()
+    {
+        AssertCopied(new Uri("https://example.org/a"));
+        AssertCopied<DateTime?>(DateTime.UnixEpoch);
+    }
+
+    [Theory]
+    [InlineData("0001-01-01T00:00:00+01:00", true)]
+    [InlineData("9999-12-31T23:59:59.9999999-05:00", true)]
+    [InlineData("0001-01-01T00:00:00+00:00", false)]
+    [InlineData("2027-01-01T00:00:00+01:00", false)]
+    public void A_local_date_at_an_end_of_the_calendar_is_read_back_before_it_is_stored(string date, bool isReadBack) =>
+        Assert.Equal(isReadBack, Doubts.AreIn(Encoding.UTF8.GetBytes($"""["0001-01-01T00:00:00","{date}"]""")));
 
     [Fact]
     public void An_ignored_member_does_not_reach_the_receiver() =>
@@ -66,11 +92,13 @@ public sealed class SharedValuesTests
         Assert.NotSame(sent, Pass(sent));
     }
 
-    public record Holder<T>(T Value);
+    public record Holder<T>(T Value) : IQuery<int>;
+
+    public sealed record Price(int Cents);
 
     public sealed record Extended(int Value, List<int> More) : Holder<int>(Value);
 
-    public sealed record Login(string Name)
+    public readonly record struct Login(string Name)
     {
         [JsonIgnore]
         public string? Password { get; init; }
@@ -81,10 +109,10 @@ public sealed class SharedValuesTests
         public int Count { get; set; }
     }
 
-    public sealed record Reflect(Holder<ImmutableList<string>> Value) : IQuery<Holder<ImmutableList<string>>>;
+    public sealed record Reflect(string Value) : IQuery<string>;
 
     public sealed class Mirror : ReplicatedActor<int>
     {
-        public Holder<ImmutableList<string>> Handle(Reflect query) => State == 0 ? query.Value : new([]);
+        public string Handle(Reflect query) => State == 0 ? query.Value : "";
     }
 }
