@@ -24,6 +24,17 @@ internal static class Doubts
     public static bool AreIn(ReadOnlySpan<byte> written) =>
         written.IndexOf("\\uFFFD"u8) >= 0 || HasOffsetOn("0001-01-01T"u8, written) || HasOffsetOn("9999-12-31T"u8, written);
 
+    /// <summary>Whether a text in the JSON ends as a local date does.</summary>
+    public static bool HasLocalDate(ReadOnlySpan<byte> written)
+    {
+        foreach (var part in written.Split((byte)'"'))
+        {
+            if (written[part] is [.., (byte)'+' or (byte)'-', _, _, (byte)':', _, _]) return true;
+        }
+
+        return false;
+    }
+
     private static bool HasOffsetOn(ReadOnlySpan<byte> day, ReadOnlySpan<byte> rest)
     {
         while (rest.IndexOf(day) is >= 0 and var at)

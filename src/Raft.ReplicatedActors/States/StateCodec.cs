@@ -124,6 +124,11 @@ internal sealed class StateCodec : IStateCodec
             throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, value, PathOf<T>(isState)));
         }
 
+        if (graph.HasDateKeys && !_json.HasReferences && Doubts.HasLocalDate(written) && (isState || !IsAfterCommit)
+            && ReadBack<T>(written, out var read) is null && MergedEntries.Find(graph, written, read) is { } merged)
+            throw new ActorDefinitionException(
+                $"Two local dates in a {StoredName.Of(merged).Local} are the same moment, and would become one entry: use UTC.");
+
         var isRestored = !isInDoubt && !graph.MayDiffer && !Doubts.AreIn(written)
             && !HasReference(written) && !(isState && Sharing.IsIn(graph, value));
         needsNoCopy = isRestored && graph.NeedsNoCopy;

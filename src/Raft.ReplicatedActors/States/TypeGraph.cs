@@ -26,6 +26,8 @@ internal sealed class TypeGraph
             || (type.IsUnordered && Below(type).Any(part => Fields.Of(part.Type).Any(IsIgnoredByProgram))));
         MayMergeEntries =
             types.Any(type => type.IsUnordered) && !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)));
+        HasDateKeys = MayMergeEntries && types.Any(type => type.IsUnordered && (type.Key ?? type.Element) is { } key
+            && Below(key).Append(key).Any(part => part.Type == typeof(DateTime)));
         HasRows = types.Any(type => type.HasRows);
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
@@ -46,6 +48,9 @@ internal sealed class TypeGraph
 
     /// <summary>Whether it has a set or a dictionary, and no hook that may remove entries on purpose.</summary>
     public bool MayMergeEntries { get; }
+
+    /// <summary>Whether such a set or dictionary compares a <see cref="DateTime"/>.</summary>
+    public bool HasDateKeys { get; }
 
     /// <summary>Whether only a comparison shows if a value is read as it was written.</summary>
     public bool MayDiffer { get; }
