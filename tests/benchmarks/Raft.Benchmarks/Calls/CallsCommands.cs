@@ -24,7 +24,7 @@ internal static class CallsCommands
         {
             workloads, callers, roundTrip, alone, NetworkNamespace.Entered,
         };
-        return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 50, Path.GetTempPath(), Rounds);
+        return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 120, Path.GetTempPath(), Rounds);
 
         async Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token)
         {
