@@ -64,8 +64,8 @@ internal sealed class ActorJob(
     /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
     public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
 
-    /// <summary>The key of the actor whose handler waits for this job; null if none does.</summary>
-    public string? CallerKey => Call.Chain is [.., var caller] ? caller : null;
+    /// <summary>The key of the actor that has sent the call or the message; empty if none has.</summary>
+    public string CallerKey => Call.Chain is [.., var caller] ? caller : Call.Sender;
 
     /// <summary>The keys of the actors that its transaction locks before the handler runs, in this order.</summary>
     public IReadOnlyList<string> FirstLocks { get; set; } = [];

@@ -38,14 +38,13 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
     /// <param name="calls">The calls that wait for one of its actors.</param>
     public void GiveWay(Transaction transaction, IReadOnlyList<ActorJob> calls)
     {
-        if (!transaction.IsHeldUp) return;
         var awaited = transaction.Waiting.Where(call => call.Activation.Holder != transaction).Select(call => call.Key);
         transaction.Root.FirstLocks = [.. awaited.Union(transaction.Root.FirstLocks).Take(Transaction.MaxCalls)];
         transaction.YieldsTo = calls;
         Yield(transaction);
     }
 
-    /// <summary>Refuses a call that waits for another branch of its own transaction.</summary>
+    /// <summary>Refuses a call of a transaction that closes a cycle in which nobody can give way.</summary>
     public void Refuse(ActorJob call, Outcome refusal)
     {
         call.Transaction!.Take(call).Conclude(refusal, isHandled: false);

@@ -48,12 +48,12 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         var root = activation.Running is null ? activation.Holder?.Root : null;
         waits.Job = (activation.Running ?? root)?.Number ?? 0;
         waits.Awaited.Add((root is null ? AwaitedBy(activation.Running) : [root.Key]).Take(MaxAsked));
-        foreach (var call in CallsAt(activation).DistinctBy(call => call.CallerKey).Take(maxCallers))
-        {
-            waits.Callers.Add(call.CallerKey);
-            if (IsLockedOut(call)) waits.LockedOut.Add(call.CallerKey);
-        }
+        waits.Callers.Add(CallsAt(activation).Select(call => call.CallerKey).Distinct().Take(maxCallers));
+        if (activation.Holder?.Root is not { } first) return waits;
 
+        // A call also waits for the earlier messages of its sender to the same actor.
+        waits.Transaction = first.Key;
+        if (first.Call.Chain.Count > 0 || first.Activation == activation) waits.Owner = first.CallerKey;
         return waits;
     }
 
@@ -61,22 +61,12 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         (job?.Transaction?.Waiting.Where(call => call.Inner!.Value.Caller == job).Select(call => call.Key) ?? [])
             .Union(job?.Calls?.Awaiting() ?? []);
 
-    /// <summary>A transaction that waits for a command is not among them: such a cycle is broken at another actor.</summary>
-    private static IEnumerable<ActorJob> CallsAt(Activation activation) => activation.Waiting
-        .Where(job => job.CallerKey is not null).Concat(activation is { Holder: not null, Joining: { } joining } ? joining : []);
+    private static IEnumerable<ActorJob> QueuedAt(Activation activation) => activation.Waiting.Concat(activation.Joining ?? []);
 
-    private static bool IsLockedOut(ActorJob call) => call.Activation.Holder is { } holder && holder != call.Transaction;
+    private static IEnumerable<ActorJob> CallsAt(Activation activation) =>
+        QueuedAt(activation).Where(job => job.Call.Chain.Count > 0);
 
     private static ActorJob? WorkOf(Activation activation) => activation.Holder?.Root ?? activation.Running;
-
-    /// <summary>
-    /// Each actor of a cycle that has a call in its queue finds it. Only one gives way: a locked one if there is any, and among
-    /// equals the one with the last key.
-    /// </summary>
-    private static bool GivesWay(List<Link> cycle) => cycle[0].Key == cycle
-        .Zip(cycle.Prepend(cycle[^1]), (link, caller) => (link.Key, link.Waits, Caller: caller.Key))
-        .Where(one => one.Waits.Callers.Contains(one.Caller))
-        .OrderBy(one => one.Waits.LockedOut.Contains(one.Caller)).ThenBy(one => one.Key, StringComparer.Ordinal).Last().Key;
 
     private void LookAfter(TimeSpan pause, Activation activation)
     {
@@ -87,19 +77,19 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
     private void Look(TimeSpan pause, Activation activation, ActorJob? formerWork)
     {
         var own = _isOver || activation.IsEvicted ? null : WaitsOf(activation, maxCallers: int.MaxValue);
-        if (own is null || (own.Callers.Count == 0 && activation.Joining is not { Count: > 0 })) _watched.Remove(activation);
+        if (own is not { Callers.Count: > 0 }) _watched.Remove(activation);
         else if (WorkOf(activation) != formerWork) LookAfter(FirstPause, activation);
-        else if (own.Awaited.Count == 0 || own.Callers.Count == 0) LookAfter(pause, activation);
+        else if (own.Awaited.Count == 0) LookAfter(pause, activation);
         else host.Runner.Resume(() => _ = SearchAsync(activation, own, pause));
     }
 
     private async Task SearchAsync(Activation activation, ActorWaits own, TimeSpan pause)
     {
-        List<Link>? cycle = null;
+        List<WaitLink>? cycle = null;
         try
         {
-            List<Link> path = [new(activation.Key, own)];
-            if (await FindAsync(path, [activation.Key]).ConfigureAwait(false) && GivesWay(path)
+            List<WaitLink> path = [new(activation.Key, own)];
+            if (await FindAsync(path, [activation.Key]).ConfigureAwait(false)
                 && await IsUnchangedAsync(path).ConfigureAwait(false))
                 cycle = path;
         }
@@ -112,46 +102,60 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         turns.Post(() => OnSearched(activation, cycle, pause));
     }
 
-    /// <summary>Extends a path until it ends with an actor whose call is queued at its first one.</summary>
-    private async Task<bool> FindAsync(List<Link> path, HashSet<string> asked)
+    /// <summary>Extends a path until it is a cycle that its first actor has to break.</summary>
+    private async Task<bool> FindAsync(List<WaitLink> path, HashSet<string> asked)
     {
         foreach (var key in path[^1].Waits.Awaited)
         {
             if (asked.Count > MaxAsked || !asked.Add(key)) continue;
-            path.Add(new Link(key, await host.Calls().GetWaitsAsync(key).ConfigureAwait(false)));
+            path.Add(new WaitLink(key, await AskAsync(key).ConfigureAwait(false)));
             var isClosed = path[0].Waits.Callers.Contains(key) && path[^1].Waits.Awaited.Contains(path[0].Key);
-            if (isClosed || await FindAsync(path, asked).ConfigureAwait(false)) return true;
+            if ((isClosed && WaitLink.FirstBreaks(path)) || await FindAsync(path, asked).ConfigureAwait(false)) return true;
             path.RemoveAt(path.Count - 1);
         }
 
         return false;
     }
 
+    /// <summary>An actor of this group needs no query, which a full node would turn away.</summary>
+    private async Task<ActorWaits> AskAsync(string key)
+    {
+        var own = new TaskCompletionSource<ActorWaits?>();
+        turns.Post(() =>
+        {
+            var waits = sequencer.Activations.Find(key) is { } activation ? WaitsOf(activation) : null;
+            host.Runner.Resume(() => own.SetResult(waits));
+        });
+        return await own.Task.ConfigureAwait(false) ?? await host.Calls().GetWaitsAsync(key).ConfigureAwait(false);
+    }
+
     /// <summary>The answers are from different moments. Waits that are still the same have all existed at once.</summary>
-    private async Task<bool> IsUnchangedAsync(List<Link> cycle)
+    private async Task<bool> IsUnchangedAsync(List<WaitLink> cycle)
     {
         for (var i = 1; i < cycle.Count; i++)
         {
-            var now = await host.Calls().GetWaitsAsync(cycle[i].Key).ConfigureAwait(false);
+            var now = await AskAsync(cycle[i].Key).ConfigureAwait(false);
             if (!cycle[i].StillWaitsFor(cycle[(i + 1) % cycle.Count].Key, now)) return false;
         }
 
         return true;
     }
 
-    private void OnSearched(Activation activation, List<Link>? cycle, TimeSpan pause)
+    private void OnSearched(Activation activation, List<WaitLink>? cycle, TimeSpan pause)
     {
         if (cycle is not null && !_isOver && !activation.IsEvicted && cycle[0].StillWaitsFor(cycle[1].Key, WaitsOf(activation)))
             Break(activation, cycle);
         LookAfter(cycle is null ? pause : FirstPause, activation);
     }
 
-    private void Break(Activation activation, List<Link> cycle)
+    private void Break(Activation activation, List<WaitLink> cycle)
     {
         ActorJob[] calls = [.. CallsAt(activation).Where(call => call.CallerKey == cycle[^1].Key)];
-        if (Array.Exists(calls, IsLockedOut))
+        if (WaitLink.LockBefore(cycle, 0) is var (caller, locked))
         {
-            locks.GiveWay(activation.Holder!, calls);
+            if (sequencer.Activations.Find(locked) is { Holder: { } holder } held
+                && Array.Exists(calls, call => call.Transaction == holder))
+                locks.GiveWay(holder, [.. QueuedAt(held).Where(job => job.CallerKey == caller)]);
             return;
         }
 
@@ -161,11 +165,5 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
             if (call.Inner is null) sequencer.RefuseOutOfTurn(call, refusal);
             else locks.Refuse(call, refusal);
         }
-    }
-
-    private readonly record struct Link(string Key, ActorWaits Waits)
-    {
-        public bool StillWaitsFor(string next, ActorWaits now) =>
-            (now.Term, now.Job) == (Waits.Term, Waits.Job) && now.Awaited.Contains(next);
     }
 }

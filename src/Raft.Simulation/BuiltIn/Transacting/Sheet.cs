@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Raft.ReplicatedActors;
 
 namespace Raft.Simulation.Transacting;
@@ -12,6 +13,9 @@ internal enum Pace { OneByOne, AllAtOnce, StartedTogether }
 internal sealed record Visit(int Sheet, Act Act, int Pause, Pace Pace, IReadOnlyList<Visit> Next)
 {
     public IEnumerable<Visit> Flatten() => Next.SelectMany(next => next.Flatten()).Prepend(this);
+
+    public ICommand<string> ToCommand(int number) =>
+        this is { Act: Act.Append, Next: [] } ? new AppendLine(number) : new Transact(number, this);
 }
 
 /// <summary>The number of a sheet's lines, the command that has appended the last one, and what it has read.</summary>
@@ -20,6 +24,9 @@ internal sealed record SheetState(int Lines = 0, int Command = 0, string Seen = 
 internal sealed record Transact(int Command, Visit Visit) : ICommand<string>;
 
 internal sealed record Forward(int Command, Visit Visit) : ICommand<string>;
+
+/// <summary>A plain command that changes nothing itself. It keeps its sheet busy while it awaits the real one.</summary>
+internal sealed record Relay(int Command, Visit Visit) : ICommand<string>;
 
 internal sealed record AppendLine(int Command) : ICommand<string>;
 
@@ -49,6 +56,10 @@ internal sealed class Sheet(TimeProvider time, SheetHistory history) : Replicate
     }
 
     public Task<string> Handle(Forward forward, ActorContext context) => VisitAsync(forward.Command, forward.Visit, context);
+
+    [SuppressMessage("Performance", "CA1822", Justification = "A handler must be a method of the instance.")]
+    public Task<string> Handle(Relay relay, ActorContext context) =>
+        context.Get<Sheet>($"{relay.Visit.Sheet}").AskAsync(relay.Visit.ToCommand(relay.Command));
 
     public string Handle(AppendLine line) => Append(line.Command, $"{State.Lines}");
 

@@ -13,6 +13,9 @@ internal sealed class SheetCallers(SimulatedGroup group, SheetHistory history)
 
     private const int LongestPause = 20;
 
+    /// <summary>Only one sheet relays, so that plain commands alone form no cycle.</summary>
+    private const int Relaying = 0;
+
     private readonly SeededRandom _random = group.Random("callers of the sheets");
     private readonly WorkloadRule _calls = new("calls succeed", group);
     private readonly WorkloadRule _deadlocks = new(Deadlocks, group);
@@ -60,10 +63,11 @@ internal sealed class SheetCallers(SimulatedGroup group, SheetHistory history)
     private async Task CommandAsync(IActorClient client, int number, Visit visit)
     {
         var since = history.Version;
-        ICommand<string> command = visit is { Act: Act.Append, Next: [] } ? new AppendLine(number) : new Transact(number, visit);
+        var isRelayed = visit.Flatten().All(one => one.Sheet != Relaying) && _random.Chance(0.3);
+        var (sheet, command) = isRelayed ? (Relaying, new Relay(number, visit)) : (visit.Sheet, visit.ToCommand(number));
         try
         {
-            history.OnAnswered(number, since, await client.Get<Sheet>($"{visit.Sheet}").AskAsync(command).ConfigureAwait(false));
+            history.OnAnswered(number, since, await client.Get<Sheet>($"{sheet}").AskAsync(command).ConfigureAwait(false));
         }
         catch (ActorRefusedException refusal)
         {

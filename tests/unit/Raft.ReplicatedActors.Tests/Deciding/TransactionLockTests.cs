@@ -171,6 +171,44 @@ public sealed class TransactionLockTests : WorkerTests
         Assert.Equal(200, Enumerable.Range(0, 6).Sum(i => CountOf($"k/{i}")));
     }
 
+    [Fact]
+    public void A_cycle_of_commands_through_their_transactions_has_one_call_refused()
+    {
+        Task<string> CallAsync(string from, string through, string to) => WorkAsync($"k/{from}", async (_, context) =>
+        {
+            await Gate.Task;
+            return await context.Get<Worker>($"k/{through}").AskAsync(new WorkTogether(Script((_, own) => AddAsync(own, to))));
+        });
+        var (first, second) = (CallAsync("a", "c", "b"), CallAsync("b", "d", "a"));
+
+        OpenGate();
+        Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.Contains("would wait for each other", Thrown<ActorRefusedException>(first), StringComparison.Ordinal);
+        Assert.Equal("1", Now(second));
+    }
+
+    [Fact]
+    public void One_gives_way_to_a_message_for_which_the_next_call_of_its_sender_waits()
+    {
+        var transaction = MoveAsync("a", "b", Gate.Task);
+        Now(WorkAsync("k/b", (_, context) =>
+        {
+            context.Tell<Worker>("k/a", new Add(10));
+            return Task.FromResult("");
+        }));
+        _ = Bank.BeginDelivery(staysInOutbox: true);
+        var command = WorkAsync("k/b", (_, context) => AddAsync(context, "a"));
+
+        OpenGate();
+        Pass(TimeSpan.FromMilliseconds(50));
+        Assert.Equal(10, CountOf("k/a"));
+        _ = Bank.BeginDelivery();
+        for (var i = 0; i < 10; i++) Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.Equal(("11", "1"), (Now(command), Now(transaction)));
+    }
+
     private static async Task<string> AddAsync(ActorContext context, string name) =>
         $"{await context.Get<Worker>($"k/{name}").AskAsync(new Add(1))}";
 

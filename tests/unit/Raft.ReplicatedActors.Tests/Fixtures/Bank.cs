@@ -180,10 +180,10 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     }
 
     /// <summary>Sends the effects that are due twice, without waiting for the answers.</summary>
-    public Task BeginDelivery()
+    public Task BeginDelivery(bool staysInOutbox = false)
     {
         var due = _outbox.All.Where(effect => effect.Due <= Now).ToList();
-        due.ForEach(effect => _outbox.Remove(effect.Id));
+        if (!staysInOutbox) due.ForEach(effect => _outbox.Remove(effect.Id));
         return Task.WhenAll(
             [.. due.Concat(due).Select(effect => _delivery.DeliverAsync(group: 0, effect, CancellationToken.None))]);
     }
