@@ -21,6 +21,7 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (job.IsBehind = keeper.IsBehind(job)) job.Conclude(Outcomes.Done(default), isHandled: true);
+        else if (keeper.WouldOvertake(job)) job.Conclude(Outcomes.Behind(), isHandled: true);
         else if (call.IfExists && job.Before is null) job.Conclude(Outcomes.Done(default), isHandled: true);
         else if (!job.HasHandler) job.Conclude(catalog.Unknown(call, job.Version), isHandled: true);
         else if (job.Refusal is { } why) job.Conclude(Outcomes.Failed(why), isHandled: true);

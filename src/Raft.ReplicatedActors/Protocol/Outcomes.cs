@@ -45,6 +45,9 @@ internal static class Outcomes
     /// <summary>The answer to a handler's call that the library refuses.</summary>
     public static Outcome CallRefused(string why) => new() { Refused = why, Setback = Setback.CallRefused };
 
+    /// <inheritdoc cref="Setback.Behind"/>
+    public static Outcome Behind() => new() { Refused = "An earlier message has failed.", Setback = Setback.Behind };
+
     /// <summary>Whether the handler has succeeded or refused on purpose, so that another attempt would be wrong.</summary>
     public static bool IsFinal(this Outcome outcome) => !outcome.HasFailed && outcome.Setback == Setback.None;
 

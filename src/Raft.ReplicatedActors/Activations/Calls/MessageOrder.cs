@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Protocol;
 
@@ -18,6 +19,11 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Task> _turns = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The receivers that have a failed message of this actor, as a set. Their one-way calls leave with the commit.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, bool> _blocked = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>Whether a command of a handler may have to wait. Most don't, and then need no such object.</summary>
     public static bool IsNeeded(ActorJob job, string receiver) =>
@@ -79,8 +85,9 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             throw new ActorDefinitionException(
                 $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
                 + "what Tell sends to the same actor after the commit. Await the command first.");
-        if (message.IsSent || !job.Recorded!.TryMark(message, isSent: true)) return;
+        if (message.IsSent || _blocked.ContainsKey(receiver) || !job.Recorded!.TryMark(message, isSent: true)) return;
         var call = message.Effect!.Call.Clone();
+        call.Sender = job.Key;
         job.Catalog.Shapes.AddText(call);
         try
         {
@@ -90,7 +97,8 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         {
             if (outcome.IsFinal()) job.Scheduler.LogLost(call, e.Message);
             else job.Recorded.TryMark(message, isSent: false);
-            if (!outcome.IsFinal()) throw;
+            if (outcome.Setback == Setback.Behind) _blocked[receiver] = true;
+            else if (!outcome.IsFinal()) throw;
         }
     }
 }

@@ -24,6 +24,10 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     public bool IsBehind(ActorJob job) => job is { Retried: null, Call: { Sender.Length: > 0, Source.Length: > 0 } }
         && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
 
+    /// <summary>Whether the same holds for a one-way call that is sent ahead of its sender's commit.</summary>
+    public bool WouldOvertake(ActorJob job) => job.Call is { Sender.Length: > 0, Chain.Count: > 0 }
+        && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
+
     /// <summary>Adds to the change of a job that has ended what becomes of its message.</summary>
     /// <returns>Why it gets no decision and stays with its sender or reminder, as a sentence; null if it gets one.</returns>
     public string? Review(ActorJob job)

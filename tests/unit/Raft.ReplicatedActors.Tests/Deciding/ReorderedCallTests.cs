@@ -239,6 +239,31 @@ public sealed class ReorderedCallTests : WorkerTests
     }
 
     [Fact]
+    public async Task A_one_way_call_is_not_sent_ahead_of_a_failed_message()
+    {
+        var failingOnce = new Work(Script((_, _) => ++_runs == 1 ? throw new IOException() : Task.FromResult("")));
+        Now(WorkAsync("ann", (_, context) =>
+        {
+            context.Tell<Worker>("bob", failingOnce);
+            context.Tell<Worker>("bob", new Append("1"));
+            return Task.FromResult("");
+        }));
+        await Bank.DeliverAsync();
+
+        Now(WorkAsync("ann", async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", new Append("2")), isOneWayCall: true);
+            await Note(context, "a");
+            context.Add(new TellActor(typeof(Worker), "bob", new Append("3")), isOneWayCall: true);
+            return await Note(context, "b");
+        }));
+        await Bank.DeliverAsync();
+        Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal("ab123", TextOf("bob"));
+    }
+
+    [Fact]
     public async Task In_a_retry_a_one_way_call_behind_a_Tell_still_leaves_with_the_commit()
     {
         await SendAsync(async (_, context) =>
