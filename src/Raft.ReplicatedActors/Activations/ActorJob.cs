@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
@@ -69,6 +70,9 @@ internal sealed class ActorJob(
 
     /// <summary>The keys of the actors that its transaction locks before the handler runs, in this order.</summary>
     public IReadOnlyList<string> FirstLocks { get; set; } = [];
+
+    /// <summary>How often its transaction has given way to each command, by that one's number.</summary>
+    public ImmutableDictionary<long, int> GivenWay { get; set; } = ImmutableDictionary<long, int>.Empty;
 
     /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
     public bool HasInnerChanges { get; set; }
@@ -169,6 +173,7 @@ internal sealed class ActorJob(
     {
         Number = Number,
         FirstLocks = FirstLocks,
+        GivenWay = GivenWay,
         Command = Command,
         Dated = Dated,
         Timer = Timer,

@@ -11,6 +11,9 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <param name="wake">Makes an actor ask again for its next job.</param>
 internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activation> wake)
 {
+    /// <summary>Awaited transactions that give way to each other so often each need the other's caller.</summary>
+    private const int MaxRounds = 8;
+
     /// <summary>How long a run that gives way may take to end. Its handler may catch that, or wait for something else.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
 
@@ -36,12 +39,22 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
     /// </summary>
     /// <param name="transaction">The one that gives way.</param>
     /// <param name="calls">The calls that wait for one of its actors.</param>
-    public void GiveWay(Transaction transaction, IReadOnlyList<ActorJob> calls)
+    /// <returns>False if giving way does not help, because the calls themselves form a cycle.</returns>
+    public bool GiveWay(Transaction transaction, IReadOnlyList<ActorJob> calls)
     {
+        if (transaction.Root is { Call.Chain.Count: > 0 } root && calls is [var first, ..]
+            && (first.Transaction?.Root ?? first) is { FirstLocks.Count: > 0 } other)
+        {
+            var rounds = root.GivenWay.GetValueOrDefault(other.Number);
+            if (rounds == MaxRounds) return false;
+            root.GivenWay = root.GivenWay.SetItem(other.Number, rounds + 1);
+        }
+
         var awaited = transaction.Waiting.Where(call => call.Activation.Holder != transaction).Select(call => call.Key);
         transaction.Root.FirstLocks = [.. awaited.Union(transaction.Root.FirstLocks).Take(Transaction.MaxCalls)];
         transaction.YieldsTo = calls;
         Yield(transaction);
+        return true;
     }
 
     /// <summary>Refuses a call of a transaction that closes a cycle in which nobody can give way.</summary>

@@ -89,8 +89,8 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         try
         {
             List<WaitLink> path = [new(activation.Key, own)];
-            if (await FindAsync(path, [activation.Key]).ConfigureAwait(false)
-                && await IsUnchangedAsync(path).ConfigureAwait(false))
+            if (await FindAsync(path, [activation.Key]).ConfigureAwait(true)
+                && await IsUnchangedAsync(path).ConfigureAwait(true))
                 cycle = path;
         }
         catch (Exception)
@@ -108,9 +108,9 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         foreach (var key in path[^1].Waits.Awaited)
         {
             if (asked.Count > MaxAsked || !asked.Add(key)) continue;
-            path.Add(new WaitLink(key, await AskAsync(key).ConfigureAwait(false)));
+            path.Add(new WaitLink(key, await AskAsync(key).ConfigureAwait(true)));
             var isClosed = path[0].Waits.Callers.Contains(key) && path[^1].Waits.Awaited.Contains(path[0].Key);
-            if ((isClosed && WaitLink.FirstBreaks(path)) || await FindAsync(path, asked).ConfigureAwait(false)) return true;
+            if ((isClosed && WaitLink.FirstBreaks(path)) || await FindAsync(path, asked).ConfigureAwait(true)) return true;
             path.RemoveAt(path.Count - 1);
         }
 
@@ -126,7 +126,7 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
             var waits = sequencer.Activations.Find(key) is { } activation ? WaitsOf(activation) : null;
             host.Runner.Resume(() => own.SetResult(waits));
         });
-        return await own.Task.ConfigureAwait(false) ?? await host.Calls().GetWaitsAsync(key).ConfigureAwait(false);
+        return await own.Task.ConfigureAwait(true) ?? await host.Calls().GetWaitsAsync(key).ConfigureAwait(true);
     }
 
     /// <summary>The answers are from different moments. Waits that are still the same have all existed at once.</summary>
@@ -134,7 +134,7 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
     {
         for (var i = 1; i < cycle.Count; i++)
         {
-            var now = await AskAsync(cycle[i].Key).ConfigureAwait(false);
+            var now = await AskAsync(cycle[i].Key).ConfigureAwait(true);
             if (!cycle[i].StillWaitsFor(cycle[(i + 1) % cycle.Count].Key, now)) return false;
         }
 
@@ -153,10 +153,10 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         ActorJob[] calls = [.. CallsAt(activation).Where(call => call.CallerKey == cycle[^1].Key)];
         if (WaitLink.LockBefore(cycle, 0) is var (caller, locked))
         {
-            if (sequencer.Activations.Find(locked) is { Holder: { } holder } held
-                && Array.Exists(calls, call => call.Transaction == holder))
-                locks.GiveWay(holder, [.. QueuedAt(held).Where(job => job.CallerKey == caller)]);
-            return;
+            if (sequencer.Activations.Find(locked) is not { Holder: { } holder } held
+                || !Array.Exists(calls, call => call.Transaction == holder))
+                return;
+            if (locks.GiveWay(holder, [.. QueuedAt(held).Where(job => job.CallerKey == caller)])) return;
         }
 
         var refusal = Refusal(cycle.Select(link => link.Key).Prepend(cycle[^1].Key));

@@ -171,18 +171,20 @@ public sealed class TransactionLockTests : WorkerTests
         Assert.Equal(200, Enumerable.Range(0, 6).Sum(i => CountOf($"k/{i}")));
     }
 
-    [Fact]
-    public void A_cycle_of_commands_through_their_transactions_has_one_call_refused()
+    [Theory]
+    [InlineData("d")]
+    [InlineData("c")]
+    public void A_cycle_of_commands_through_their_transactions_has_one_call_refused(string secondBank)
     {
         Task<string> CallAsync(string from, string through, string to) => WorkAsync($"k/{from}", async (_, context) =>
         {
             await Gate.Task;
             return await context.Get<Worker>($"k/{through}").AskAsync(new WorkTogether(Script((_, own) => AddAsync(own, to))));
         });
-        var (first, second) = (CallAsync("a", "c", "b"), CallAsync("b", "d", "a"));
+        var (first, second) = (CallAsync("a", "c", "b"), CallAsync("b", secondBank, "a"));
 
         OpenGate();
-        Pass(TimeSpan.FromMilliseconds(50));
+        for (var i = 0; i < 40; i++) Pass(TimeSpan.FromMilliseconds(50));
 
         Assert.Contains("would wait for each other", Thrown<ActorRefusedException>(first), StringComparison.Ordinal);
         Assert.Equal("1", Now(second));
@@ -207,6 +209,22 @@ public sealed class TransactionLockTests : WorkerTests
         for (var i = 0; i < 10; i++) Pass(TimeSpan.FromMilliseconds(50));
 
         Assert.Equal(("11", "1"), (Now(command), Now(transaction)));
+    }
+
+    [Fact]
+    public void A_deadlock_that_a_granted_lock_closes_is_broken_at_once()
+    {
+        _ = MoveAsync("x", "y", Gate.Task);
+        var held = new TaskCompletionSource();
+        var older = MoveAsync("a", "x", held.Task);
+        var younger = Get("k/b").AskAsync(new WorkTogether(Script(async (_, context) =>
+            string.Concat(await Task.WhenAll(AddAsync(context, "x"), AddAsync(context, "a"))))));
+        held.SetResult();
+        Node.Run();
+
+        OpenGate();
+
+        Assert.Equal(("2", "32"), (Now(older), Now(younger)));
     }
 
     private static async Task<string> AddAsync(ActorContext context, string name) =>
