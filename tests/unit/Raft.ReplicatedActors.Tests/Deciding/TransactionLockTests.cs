@@ -111,14 +111,18 @@ public sealed class TransactionLockTests : WorkerTests
             await Gate.Task;
             return await (isNested ? context.Get<Worker>("k/d").AskAsync(nested) : AddAsync(context, locked));
         }))];
+        var (runs, slowly) = (0, new TaskCompletionSource());
         var transaction = Get("k/a").AskAsync(new WorkTogether(Script(async (_, context) =>
         {
             await AddAsync(context, "c");
+            if (++runs > 1) await slowly.Task;
             return await AddAsync(context, "b");
         })));
 
         OpenGate();
         Pass(TimeSpan.FromMilliseconds(50));
+        slowly.SetResult();
+        Node.Run();
 
         Assert.All(commands, one => Now(one));
         Assert.Equal(("1", 6), (Now(transaction), CountOf("k/a") + CountOf("k/c")));
