@@ -95,10 +95,16 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         }
         catch (Exception e) when (Outcomes.Of(e) is { } outcome)
         {
-            if (outcome.IsFinal()) job.Scheduler.LogLost(call, e.Message);
-            else job.Recorded.TryMark(message, isSent: false);
-            if (outcome.Setback == Setback.Behind) _blocked[receiver] = true;
-            else if (!outcome.IsFinal()) throw;
+            if (outcome.IsFinal())
+            {
+                job.Scheduler.LogLost(call, e.Message);
+                return;
+            }
+
+            // A second try in this run would get another id, under which the next run would not find it.
+            job.Recorded.TryMark(message, isSent: false);
+            _blocked[receiver] = true;
+            if (outcome.Setback != Setback.Behind) throw;
         }
     }
 }

@@ -1,0 +1,32 @@
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+public sealed class FailedOneWayCallTests : WorkerTests
+{
+    [Fact]
+    public async Task One_that_has_failed_ahead_of_a_command_takes_effect_once_if_its_sender_goes_on_and_is_retried()
+    {
+        var (tries, runs) = (0, 0);
+        var failingOnce = new Work(Script((state, _) =>
+            ++tries == 1 ? throw new IOException() : Task.FromResult($"{++state.Count}")));
+        var sender = new Work(Script(async (_, context) =>
+        {
+            Task<int> AddAsync() => context.Get<Worker>("bob").AskAsync(new Add(10));
+            context.Add(new TellActor(typeof(Worker), "bob", failingOnce), isOneWayCall: true);
+            if (await Record.ExceptionAsync(AddAsync) is not null) await AddAsync();
+            return ++runs == 1 ? throw new IOException() : "";
+        }));
+        Now(WorkAsync("cat", (_, context) =>
+        {
+            context.Tell<Worker>("ann", sender);
+            return Task.FromResult("");
+        }));
+
+        await Bank.DeliverAsync();
+        Pass(TimeSpan.FromSeconds(2));
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, 11), (runs, CountOf("bob")));
+    }
+}
