@@ -116,13 +116,13 @@ internal static unsafe partial class Native
     [LibraryImport(Library, EntryPoint = "rocksdb_iter_prev")]
     public static partial void IterPrev(nint iterator);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_valid"), SuppressGCTransition]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_valid")]
     public static partial byte IterValid(nint iterator);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_key"), SuppressGCTransition]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_key")]
     public static partial byte* IterKey(nint iterator, out nuint length);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_value"), SuppressGCTransition]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_value")]
     public static partial byte* IterValue(nint iterator, out nuint length);
 
     [LibraryImport(Library, EntryPoint = "rocksdb_iter_get_error")]

@@ -63,16 +63,13 @@ internal static class RowMerge
         var end = range.End is null ? [(byte)(table + 1)] : RowKey.Encode(table, range.End);
         var scan = new StoreScan(RowKey.Encode(table, range.First), end) { IsDescending = range.IsDescending, IsBulk = isBulk };
         var first = isBulk ? MaxPageRows : Math.Max(range.LikelyRows, 2);
-        for (var rows = first; scan is not null; rows = NextPageRows(rows))
+        for (var rows = first; scan is not null; rows = Math.Min(4 * rows, MaxPageRows))
         {
             var page = store.Scan(scan with { MaxRows = rows });
             foreach (var row in page.Rows) yield return row;
             scan = page.Rest;
         }
     }
-
-    /// <summary>A scan costs about as much as 64 rows. From there on, the rows that a reader leaves unused cost more.</summary>
-    private static int NextPageRows(int rows) => Math.Min((rows < 64 ? 4 : 2) * rows, MaxPageRows);
 
     private static IEnumerable<MergedRow<TValue>> In<TValue>(RowLayer<TValue> layer, KeyRange range)
         where TValue : struct
