@@ -58,9 +58,10 @@ internal sealed class GroupAdministration(PlacedGroups groups, PlacedProgram pro
 
     private async Task<CatalogEntry> CreateEverywhereAsync(string name, string kind, CancellationToken cancellationToken)
     {
-        Task<NodeStatus> AskAsync() => groups.SystemNode.GetMembersAsync(Context.Settings.ElectionTimeoutMax, cancellationToken);
-        var voters = (await RepeatAsync(AskAsync, cancellationToken).ConfigureAwait(false)).Members;
-        var members = FullReplication.FirstMembers(name, voters, directory);
+        async Task<IEnumerable<MemberStatus>> AskAsync() => (await groups.SystemNode
+            .GetMembersAsync(Context.Settings.ElectionTimeoutMax, cancellationToken).ConfigureAwait(false)).Members;
+        var members = await FullReplication.FirstMembersAsync(name, AskAsync, directory, StepTimeout(), cancellationToken)
+            .ConfigureAwait(false);
         var command = new CatalogCommand { Create = new CreateGroup(name, kind, members, Context.Settings.MaxGroups) };
         return (await SendAsync(command, cancellationToken).ConfigureAwait(false))!;
     }
@@ -86,12 +87,14 @@ internal sealed class GroupAdministration(PlacedGroups groups, PlacedProgram pro
         return result.Refused is { } why ? throw new GroupRefusedException(why) : result.Entry;
     }
 
-    /// <summary>Repeats a step for the time that a client waits, a blank replica listens, and the planner needs.</summary>
-    private Task<T> RepeatAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
+    private Task<T> RepeatAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken) =>
+        LeaderSearch.RepeatAsync(_ => step(), StepTimeout(), cancellationToken);
+
+    /// <summary>The time that a client waits, a blank replica listens, and the planner needs.</summary>
+    private TimeSpan StepTimeout()
     {
         var settings = Context.Settings;
-        var timeout = settings.Client.RequestTimeout + settings.BootstrapDelay
+        return settings.Client.RequestTimeout + settings.BootstrapDelay
             + (settings.IsPlacementOn ? settings.Client.RequestTimeout + (4 * settings.PlacementInterval) : TimeSpan.Zero);
-        return LeaderSearch.RepeatAsync(_ => step(), timeout, cancellationToken);
     }
 }

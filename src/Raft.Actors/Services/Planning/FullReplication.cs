@@ -15,15 +15,32 @@ internal sealed class FullReplication(PlannerContext context)
     private readonly WriteRates _rates = new();
     private bool _hasRates;
 
-    /// <summary>Returns the members of a new group, as <c>n1=host:port</c>: the voters of the system group that stay.</summary>
-    /// <exception cref="GroupRefusedException">Neither the leader nor this process knows the address of one.</exception>
-    public static IReadOnlyList<string> FirstMembers(string name, IEnumerable<MemberStatus> voters, NodeDirectory directory) =>
-    [
-        .. voters.Where(voter => voter.Phase != MemberPhase.Leaving).Select(voter => voter.Address.Length > 0
+    /// <summary>
+    /// Returns the members of a new group, as <c>n1=host:port</c>: the voters of the system group that stay. It waits for their
+    /// addresses, because a service has a leader before all its processes have found each other.
+    /// </summary>
+    /// <exception cref="GroupRefusedException">Neither the leader nor this process has learned an address in time.</exception>
+    /// <exception cref="NoAnswerException">The system group has no leader.</exception>
+    public static async Task<IReadOnlyList<string>> FirstMembersAsync(
+        string name, Func<Task<IEnumerable<MemberStatus>>> askVoters, NodeDirectory directory, TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        NoAnswerException? unknown = null;
+        string Locate(MemberStatus voter) => voter.Address.Length > 0
             ? $"{voter.NodeId}={voter.Address}"
-            : directory.Find(voter.NodeId)?.ToString() ?? throw new GroupRefusedException(
-                $"The group {name} was not created: the address of {voter.NodeId} is not known. Start that node, or remove it.")),
-    ];
+            : directory.Find(voter.NodeId)?.ToString() ?? throw (unknown = new NoAnswerException(
+                $"The group {name} was not created: the address of {voter.NodeId} is not known. Start that node, or remove it."));
+        async Task<string[]> AskAsync() =>
+            [.. (await askVoters().ConfigureAwait(false)).Where(voter => voter.Phase != MemberPhase.Leaving).Select(Locate)];
+        try
+        {
+            return await LeaderSearch.RepeatAsync(_ => AskAsync(), timeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (NoAnswerException e) when (e == unknown)
+        {
+            throw new GroupRefusedException(e.Message);
+        }
+    }
 
     /// <summary>Returns <c>raft.members</c> of a replica. One that is not among the first members asks to be added.</summary>
     /// <param name="entry">The group.</param>

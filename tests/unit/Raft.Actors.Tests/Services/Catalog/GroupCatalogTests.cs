@@ -96,15 +96,30 @@ public sealed class GroupCatalogTests
     }
 
     [Fact]
-    public void No_group_is_created_while_the_address_of_a_voter_is_unknown()
+    public async Task No_group_is_created_while_the_address_of_a_voter_is_unknown()
     {
         MemberStatus[] voters = [new(new NodeId("n1"), "a:1"), new(new NodeId("n2"), "")];
         var knowing = new NodeDirectory([RaftMember.Parse("n2=b:1")]);
 
-        Assert.Equal(["n1=a:1", "n2=b:1"], FullReplication.FirstMembers("orders", voters, knowing));
-        var refused = Assert.Throws<GroupRefusedException>(
-            () => FullReplication.FirstMembers("orders", voters, new NodeDirectory([])));
+        Task<IReadOnlyList<string>> FindAsync(NodeDirectory directory) => FullReplication.FirstMembersAsync(
+            "orders", () => Task.FromResult(voters.AsEnumerable()), directory, TimeSpan.Zero, CancellationToken.None);
+
+        Assert.Equal(["n1=a:1", "n2=b:1"], await FindAsync(knowing));
+        var refused = await Assert.ThrowsAsync<GroupRefusedException>(() => FindAsync(new NodeDirectory([])));
         Assert.Contains("the address of n2 is not known", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_group_waits_for_the_address_of_a_voter_that_has_just_started()
+    {
+        var addresses = new Queue<string>(["", "b:1"]);
+        Task<IEnumerable<MemberStatus>> AskAsync() =>
+            Task.FromResult<IEnumerable<MemberStatus>>([new(new NodeId("n2"), addresses.Dequeue())]);
+
+        var members = await FullReplication.FirstMembersAsync(
+            "orders", AskAsync, new NodeDirectory([]), Timeout.InfiniteTimeSpan, CancellationToken.None);
+
+        Assert.Equal(["n2=b:1"], members);
     }
 
     [Fact]
