@@ -116,13 +116,13 @@ internal static unsafe partial class Native
     [LibraryImport(Library, EntryPoint = "rocksdb_iter_prev")]
     public static partial void IterPrev(nint iterator);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_valid")]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_valid"), SuppressGCTransition]
     public static partial byte IterValid(nint iterator);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_key")]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_key"), SuppressGCTransition]
     public static partial byte* IterKey(nint iterator, out nuint length);
 
-    [LibraryImport(Library, EntryPoint = "rocksdb_iter_value")]
+    [LibraryImport(Library, EntryPoint = "rocksdb_iter_value"), SuppressGCTransition]
     public static partial byte* IterValue(nint iterator, out nuint length);
 
     [LibraryImport(Library, EntryPoint = "rocksdb_iter_get_error")]

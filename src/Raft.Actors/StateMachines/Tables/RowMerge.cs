@@ -63,13 +63,20 @@ internal static class RowMerge
         var end = range.End is null ? [(byte)(table + 1)] : RowKey.Encode(table, range.End);
         var scan = new StoreScan(RowKey.Encode(table, range.First), end) { IsDescending = range.IsDescending, IsBulk = isBulk };
         var first = isBulk ? MaxPageRows : Math.Max(range.LikelyRows, 2);
-        for (var rows = first; scan is not null; rows = Math.Min(4 * rows, MaxPageRows))
+        for (var (rows, read) = (first, 0L); scan is not null; rows = isBulk ? MaxPageRows : NextPageRows(rows, read))
         {
+            read += rows;
             var page = store.Scan(scan with { MaxRows = rows });
             foreach (var row in page.Rows) yield return row;
             scan = page.Rest;
         }
     }
+
+    /// <summary>
+    /// A scan costs about as much as 64 rows. In pages of more than 256, the rows that a reader leaves unused cost more, so those
+    /// grow slowly.
+    /// </summary>
+    private static int NextPageRows(int rows, long read) => Math.Min(4 * rows, (int)Math.Clamp(read / 2, 256, MaxPageRows));
 
     private static IEnumerable<MergedRow<TValue>> In<TValue>(RowLayer<TValue> layer, KeyRange range)
         where TValue : struct
