@@ -99,7 +99,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     public void Clear() => _elements.Clear();
 
     /// <summary>Returns the entries from a key on, which need not exist. They are read as they are enumerated.</summary>
-    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(SortKeyOf(first));
+    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(PositionOf(first));
 
     /// <inheritdoc/>
     public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Entries("").GetEnumerator();
@@ -148,6 +148,11 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     }
 
     private static string SortKeyOf(TKey key) =>
+        key is DateTime { Kind: DateTimeKind.Local } local && TimeZoneInfo.Local.IsInvalidTime(local)
+            ? throw new ArgumentException($"The local clock skips {local:s}, so it would find another key: use UTC.", nameof(key))
+            : PositionOf(key);
+
+    private static string PositionOf(TKey key) =>
         key is string text ? SortKeys.OfAnyLength(text) : KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
 
     /// <summary>Spells a key as an ordinary dictionary does, which finds the unknown members of a value by that name.</summary>

@@ -125,9 +125,10 @@ internal sealed class StateCodec : IStateCodec
         }
 
         if (graph.HasDateKeys && !_json.HasReferences && Doubts.HasLocalDate(written) && (isState || !IsAfterCommit)
-            && ReadBack<T>(written, out var read) is null && MergedEntries.Find(graph, written, read) is { } merged)
+            && ReadBack<T>(written, out var read) is null
+            && MergedEntries.Find(graph, written, read, countsSkippedTimes: !IsAfterCommit) is { } merged)
             throw new ActorDefinitionException(
-                $"Two local dates in a {StoredName.Of(merged).Local} are the same moment, and would become one entry: use UTC.");
+                $"A key in a {StoredName.Of(merged).Local} is a local time that would be read as another one: use UTC.");
 
         var isRestored = !isInDoubt && !graph.MayDiffer && !Doubts.AreIn(written)
             && !HasReference(written) && !(isState && Sharing.IsIn(graph, value));

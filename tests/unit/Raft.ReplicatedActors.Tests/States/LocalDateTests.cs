@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -30,6 +31,29 @@ public sealed class LocalDateTests : IDisposable
         Assert.Throws<ActorDefinitionException>(() => Codec.WriteState(Hours(day: 31).ToHashSet(), unknown: null));
         Assert.Throws<ActorDefinitionException>(() => Codec.WriteState(Hours(day: 31).ToDictionary(one => one), unknown: null));
         Assert.Equal(Hours(day: 30), Codec.ReadShared<HashSet<DateTime>>(Codec.WriteShared(Hours(day: 30).ToHashSet())).Order());
+    }
+
+    [ZoneFact]
+    public void A_time_that_the_clock_skips_is_refused_as_a_key_and_kept_as_a_value()
+    {
+        var (skipped, next) = (Hours(day: 31).ElementAt(1), Hours(day: 31).ElementAt(2));
+
+        Assert.Throws<ActorDefinitionException>(() => Codec.WriteState<HashSet<DateTime>>([skipped], unknown: null));
+        Assert.Throws<ActorDefinitionException>(() => Codec.WriteState<HashSet<(DateTime, int)>>([(skipped, 1)], unknown: null));
+        Assert.Throws<ActorDefinitionException>(() => Codec.WriteState(new Dictionary<DateTime, int> { [skipped] = 1 }, null));
+        var written = Codec.WriteShared(new Dictionary<DateTime, DateTime> { [next] = skipped });
+        Assert.Equal(next, Codec.ReadShared<Dictionary<DateTime, DateTime>>(written)[next]);
+    }
+
+    [ZoneFact]
+    public void A_time_that_the_clock_skips_does_not_replace_the_next_hour_in_a_stored_dictionary()
+    {
+        var (skipped, next) = (Hours(day: 31).ElementAt(1), Hours(day: 31).ElementAt(2));
+        var readings = new StoredDictionary<DateTime, int> { [next] = 3 };
+
+        Assert.Throws<ArgumentException>(() => readings[skipped] = 2);
+        Assert.Throws<ArgumentException>(() => readings.Remove(skipped));
+        Assert.Equal(3, Assert.Single(readings.From(skipped)).Value);
     }
 
     private static IEnumerable<DateTime> Hours(int day) =>
