@@ -48,6 +48,7 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
             var rounds = root.GivenWay.GetValueOrDefault(other.Number);
             if (rounds == MaxRounds) return false;
             root.GivenWay = root.GivenWay.SetItem(other.Number, rounds + 1);
+            if (root.GivenWay.Count > Transaction.MaxCalls) root.GivenWay = root.GivenWay.Remove(root.GivenWay.Keys.Min());
         }
 
         var awaited = transaction.Waiting.Where(call => call.Activation.Holder != transaction).Select(call => call.Key);

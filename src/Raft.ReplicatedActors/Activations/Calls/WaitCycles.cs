@@ -4,13 +4,13 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
-/// <param name="locks">The term's transactions.</param>
 /// <summary>
 /// Finds handlers that began apart and now wait for each other. An actor that has a handler's call in its queue, and waits
 /// itself, follows the waits from leader to leader (edge chasing, after Chandy, Misra and Haas). If they lead to that caller, a
 /// transaction in the cycle gives way, or else the call is refused before it has begun. Used on the turn, for one term.
 /// </summary>
 /// <param name="sequencer">The leader's term.</param>
+/// <param name="locks">The term's transactions.</param>
 /// <param name="host">What the process provides.</param>
 /// <param name="turns">The state machine's turns.</param>
 internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks locks, ActorHost host, IStateMachineTurns turns)
