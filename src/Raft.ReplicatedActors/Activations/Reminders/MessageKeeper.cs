@@ -21,12 +21,10 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     public bool IsOutdated(ActorJob job) => job.Retried is { } retried && !store.Inboxes.IsFirst(job.Key, retried);
 
     /// <summary>Whether a message must not be handled yet, because an earlier one of its sender has failed.</summary>
-    public bool IsBehind(ActorJob job) => job is { Retried: null, Call: { Sender.Length: > 0, Source.Length: > 0 } }
-        && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
+    public bool IsBehind(ActorJob job) => job is { Retried: null, Call.Source.Length: > 0 } && FollowsFailure(job);
 
     /// <summary>Whether the same holds for a one-way call that is sent ahead of its sender's commit.</summary>
-    public bool WouldOvertake(ActorJob job) => job.Call is { Sender.Length: > 0, Chain.Count: > 0 }
-        && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
+    public bool WouldOvertake(ActorJob job) => job.Call.Chain.Count > 0 && FollowsFailure(job);
 
     /// <summary>Adds to the change of a job that has ended what becomes of its message.</summary>
     /// <returns>Why it gets no decision and stays with its sender or reminder, as a sentence; null if it gets one.</returns>
@@ -55,6 +53,9 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         call.Awaited.Add(calls.Awaited());
         return call.ToByteString();
     }
+
+    private bool FollowsFailure(ActorJob job) =>
+        job.Call.Sender.Length > 0 && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;
 
     /// <summary>This build does not know in which group an actor of an unknown kind belongs, unless it finds it here.</summary>
     private string? ObstacleOf(ActorJob job, string lane) =>
