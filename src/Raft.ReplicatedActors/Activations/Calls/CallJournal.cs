@@ -38,6 +38,9 @@ internal sealed class CallJournal
     /// <summary>Whether an earlier attempt has mixed up its commands, so that those in the journal may be wrong.</summary>
     public bool WasMixedUp { get; }
 
+    /// <summary>Whether a command is known to have changed nothing.</summary>
+    public static bool IsVoid(AwaitedCall? command) => command is { HasFailed: true } && command.Awaited.All(IsVoid);
+
     public void OnMixedUp() => _calls[MixedUp] = new AwaitedCall { Position = MixedUp };
 
     /// <summary>Returns the commands of one method and receiver that may have had an effect, by their numbers.</summary>
@@ -88,6 +91,21 @@ internal sealed class CallJournal
         (call.Outcome, _bytes) = (bytes, _bytes + bytes.Length);
         return true;
     }
+
+    /// <summary>Later attempts get a failure again, instead of sending its command. No other build will change that.</summary>
+    public void KeepFailure(AwaitedCall call, Outcome failure)
+    {
+        var kept = new Outcome(failure) { Mark = null, Setback = failure.HasRefused ? Setback.CallRefused : Setback.None };
+        kept.Awaited.Clear();
+        if (_bytes + kept.CalculateSize() > MaxOutcomeBytes)
+            kept = failure.HasRefused ? Outcomes.CallRefused("It was refused before.") : Outcomes.Failed("It has failed before.");
+        (call.Outcome, call.HasFailed) = (kept.ToByteString(), false);
+        _bytes += call.Outcome.Length;
+    }
+
+    /// <summary>The next attempt sends a failed command again.</summary>
+    public void ForgetFailure(AwaitedCall call) =>
+        (_bytes, call.Outcome, call.HasFailed) = (_bytes - call.Outcome.Length, ByteString.Empty, true);
 
     private static ulong HashOf(string position) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position));
 }

@@ -120,7 +120,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     /// <summary>The handler has thrown.</summary>
     public void OnFailed(Exception failure)
     {
-        if (job is ActorJob { MayBeRetried: true }) Repeatable.Queries.OnFailed(failure);
+        if (job is ActorJob { MayBeRetried: true }) Repeatable.OnFailed(failure);
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         : null;
 
     /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
-    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
+    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited(_isParallel);
 
     /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
     public IReadOnlyList<SentCall> Close() => Volatile.Read(ref _repeatable)?.Close() ?? [];
@@ -325,8 +325,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private async Task<Outcome> SendCommandAsync(Call call, IdempotencyKey? key, CancellationToken stop)
     {
         var (index, noted) = key is null ? Repeatable.Register(call) : default;
-        if (noted is { Outcome.IsEmpty: false })
-            return new Outcome(Outcome.Parser.ParseFrom(noted.Outcome)) { Mark = noted.Mark };
+        if (noted is { Outcome.IsEmpty: false }) return Repeatable.Recall(call, noted);
         var opened = CommandKeeper.IsNeededBy((ActorJob)job) ? Repeatable.OpenOnce(OpenAsync) : Task.CompletedTask;
         await Repeatable.SaveQueriesAsync(call, noted, SaveAfterAsync).ConfigureAwait(true);
         await opened.ConfigureAwait(true);

@@ -70,6 +70,15 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     private static bool IsFor(WrittenAction action, string receiver) =>
         action.Action is TellActor && ActorKey.Of(action.Effect!.Call.Kind, action.Effect.Call.Name) == receiver;
 
+    /// <summary>
+    /// Makes a message the next attempt of a failed call, so that its handler does not repeat what it has awaited.
+    /// </summary>
+    private static void PassOn(Call failed, Outcome outcome, Call message)
+    {
+        (message.FirstCallId, message.Mark) = (failed.FirstCallId.IsEmpty ? failed.CallId : failed.FirstCallId, failed.Mark);
+        message.Awaited.Add(outcome.Awaited.Count > 0 ? outcome.Awaited : failed.Awaited);
+    }
+
     private async Task AwaitOutboxAsync(string receiver)
     {
         if (!job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
@@ -88,6 +97,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         if (message.IsSent || _blocked.ContainsKey(receiver) || !job.Recorded!.TryMark(message, isSent: true)) return;
         var call = message.Effect!.Call.Clone();
         call.Sender = job.Key;
+        call.IsRetried = job.Transaction is null;
         job.Catalog.Shapes.AddText(call);
         try
         {
@@ -100,6 +110,8 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
                 job.Scheduler.LogLost(call, e.Message);
                 return;
             }
+
+            if (!call.CallId.IsEmpty) PassOn(call, outcome, message.Effect.Call);
 
             // A second try in this run would get another id, under which the next run would not find it.
             job.Recorded.TryMark(message, isSent: false);

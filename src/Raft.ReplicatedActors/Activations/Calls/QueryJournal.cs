@@ -145,10 +145,10 @@ internal sealed class QueryJournal
     /// <summary>Returns what binds the next attempt. An answer that only failed commands followed may be their cause.</summary>
     public List<AwaitedCall> Binding()
     {
-        static bool IsVoid(AwaitedCall? command) => command is { HasFailed: true } && command.Awaited.All(IsVoid);
         lock (_lock)
         {
-            var followed = _earlier.Values.Concat(_new.Take(_commands.FindLast(one => !IsVoid(one.Command)).Answers));
+            var last = _commands.FindLast(one => !CallJournal.IsVoid(one.Command));
+            var followed = _earlier.Values.Concat(_new.Take(last.Answers));
             return [.. followed.Where(query => !_causes.Contains(Outcome.Parser.ParseFrom(query.Outcome).Thrown))];
         }
     }

@@ -22,6 +22,7 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
         job.MayBeRetried ? new CallJournal(job.Call.Awaited.Where(call => !call.HasAnswerHash)) : null;
     private readonly Dictionary<(string Key, string Type), (AwaitedCall? Note, bool IsMade)> _sentAhead = [];
     private readonly OwnerWait _wait = new(job, pause);
+    private readonly CaughtFailures? _caught = job.MayBeRetried ? new CaughtFailures() : null;
     private QueryJournal? _queries;
     private Task _saved = Task.CompletedTask;
     private Task? _opened;
@@ -32,9 +33,28 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     private bool IsReordered => _matchers.Values.Any(matcher => matcher.IsReordered);
 
     /// <inheritdoc cref="HandlerCalls.Awaited"/>
-    public IReadOnlyList<AwaitedCall> Awaited()
+    public IReadOnlyList<AwaitedCall> Awaited(bool isParallel)
     {
-        lock (_lock) return [.. _journal?.All ?? [], .. Queries.Binding()];
+        lock (_lock)
+        {
+            _caught?.Settle(_journal!, isParallel);
+            return [.. _journal?.All ?? [], .. Queries.Binding()];
+        }
+    }
+
+    /// <summary>An exception ends this attempt.</summary>
+    public void OnFailed(Exception failure)
+    {
+        if (failure is not ActorRefusedException) Queries.OnFailed(failure);
+        lock (_lock) _caught?.OnThrown(failure);
+    }
+
+    /// <summary>Returns the answer that an earlier attempt has got for a command.</summary>
+    public Outcome Recall(Call call, AwaitedCall noted)
+    {
+        var outcome = new Outcome(Outcome.Parser.ParseFrom(noted.Outcome)) { Mark = noted.Mark };
+        lock (_lock) _caught!.OnAnswered(call, noted, outcome);
+        return outcome;
     }
 
     /// <summary>Returns the commands that were sent. After a change of order, a late copy may need any answer.</summary>
@@ -107,7 +127,11 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     /// <param name="saveAfter">Saves answers once a task has ended.</param>
     public Task SaveQueriesAsync(Call call, AwaitedCall? noted, Func<Task, List<AwaitedCall>, Task> saveAfter)
     {
-        lock (_lock) return _queries?.Precede(call, noted) is [_, ..] answers ? _saved = saveAfter(_saved, answers) : _saved;
+        lock (_lock)
+        {
+            _caught?.OnSending(call, noted);
+            return _queries?.Precede(call, noted) is [_, ..] answers ? _saved = saveAfter(_saved, answers) : _saved;
+        }
     }
 
     /// <summary>Returns a task that ends when the <see cref="CommandKeeper"/> has the job's own command.</summary>
@@ -168,6 +192,7 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
             }
 
             var isNeeded = noted is not null && !_journal!.End(noted, outcome);
+            if (noted is not null) _caught!.OnAnswered(call, noted, outcome);
             if (index is { } at) _sent[at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
         }
     }

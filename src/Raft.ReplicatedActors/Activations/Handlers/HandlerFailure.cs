@@ -31,6 +31,7 @@ internal static class HandlerFailure
     public static Handled Of(HandlerJob job, Exception failure)
     {
         if (job.Transaction is { Yields: true }) return new Handled(Outcomes.Failed(Calls.Transaction.Ended));
+        job.Calls?.OnFailed(failure);
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
@@ -38,7 +39,6 @@ internal static class HandlerFailure
         else if (job.IsAbandoned && failure is ThreadInterruptedException)
             job.Scheduler.OnFailure(
                 new TimeoutException($"The handler of {job.Call.Type} was blocked here after its time.", failure), job.Key);
-        job.Calls?.OnFailed(failure);
         var outcome = passed is null ? Outcomes.Failed(job.Kind.Name, failure) : Outcomes.Failed(passed.Failed);
         outcome.Thrown = passed is null && failure is not ActorDefinitionException
             ? HandlerExceptions.Describe(failure)

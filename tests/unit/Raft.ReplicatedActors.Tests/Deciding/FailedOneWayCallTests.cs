@@ -29,4 +29,26 @@ public sealed class FailedOneWayCallTests : WorkerTests
 
         Assert.Equal((2, 11), (runs, CountOf("bob")));
     }
+
+    [Fact]
+    public async Task One_that_has_failed_ahead_of_a_command_does_not_repeat_its_own_commands_when_it_leaves_with_the_commit()
+    {
+        List<Guid> ids = [];
+        var failingOnce = new Work(Script(async (state, context) =>
+        {
+            ids.Add(context.NewGuid());
+            await context.Get<Worker>("dan").AskAsync(new Add(1));
+            return ids.Count == 1 ? throw new IOException() : $"{++state.Count}";
+        }));
+        Now(WorkAsync("ann", async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", failingOnce), isOneWayCall: true);
+            return $"{await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(new Add(10)))}";
+        }));
+
+        await Bank.DeliverAsync();
+
+        Assert.Equal((1, 1), (CountOf("bob"), CountOf("dan")));
+        Assert.Equal(ids[0], ids[1]);
+    }
 }

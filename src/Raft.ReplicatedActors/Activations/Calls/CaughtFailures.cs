@@ -1,0 +1,82 @@
+using System.IO.Hashing;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// Finds the failed commands of one attempt that the next must not send again, because the handler has acted on their failure: it
+/// has gone on after a refusal of the library, or has sent the same command again itself. Its owner locks it.
+/// </summary>
+internal sealed class CaughtFailures
+{
+    private readonly List<Failure> _failures = [];
+
+    /// <summary>The commands that were sent after the first failure.</summary>
+    private readonly List<(AwaitedCall? Entry, CommandKey Key)> _later = [];
+    private readonly HashSet<Outcome> _causes = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="call">The command.</param>
+    /// <param name="entry">Its entry in the journal; null if it has an idempotency key instead.</param>
+    public void OnSending(Call call, AwaitedCall? entry)
+    {
+        if (_failures.Count > 0) _later.Add((entry, CommandKey.Of(call)));
+    }
+
+    /// <summary>The receiver or the journal has answered a command.</summary>
+    public void OnAnswered(Call call, AwaitedCall entry, Outcome outcome)
+    {
+        if (!outcome.IsFinal() && outcome.Setback != Setback.Behind)
+            _failures.Add(new Failure(entry, CommandKey.Of(call), outcome, _later.Count, WasKept: !entry.Outcome.IsEmpty));
+    }
+
+    /// <summary>An exception ends the attempt.</summary>
+    public void OnThrown(Exception thrown)
+    {
+        for (Exception? cause = thrown; cause is not null; cause = cause is AggregateException ? null : cause.InnerException)
+        {
+            if (HandlerExceptions.OutcomeOf(cause) is { } outcome) _causes.Add(outcome);
+            foreach (var inner in (cause as AggregateException)?.InnerExceptions.AsEnumerable() ?? []) OnThrown(inner);
+        }
+    }
+
+    /// <summary>
+    /// Tells the journal which failures the next attempt gets again. One that has ended this attempt would end each further one,
+    /// so it is kept only if it is a refusal, whose undo must hold.
+    /// </summary>
+    /// <param name="journal">The journal.</param>
+    /// <param name="isParallel">Whether later commands may be those of other branches, of which only one exception shows.</param>
+    public void Settle(CallJournal journal, bool isParallel)
+    {
+        var (last, lastOf) = (-1, new Dictionary<CommandKey, int>());
+        foreach (var (index, (entry, key)) in _later.Index())
+        {
+            if (!CallJournal.IsVoid(entry)) last = index;
+            if (entry is { HasFailed: false }) lastOf[key] = index;
+        }
+
+        var followed = _failures.FindAll(one => one.WasKept
+            || (one.Entry.HasFailed && one.Next <= (one.Outcome.HasRefused ? last : lastOf.GetValueOrDefault(one.Key, -1))));
+        var areUncaught = isParallel && followed.Exists(one => _causes.Contains(one.Outcome));
+        foreach (var one in followed)
+        {
+            if (areUncaught || (one.Outcome.HasFailed && _causes.Contains(one.Outcome))) journal.ForgetFailure(one.Entry);
+            else if (!one.WasKept) journal.KeepFailure(one.Entry, one.Outcome);
+        }
+
+        _failures.Clear();
+    }
+
+    private readonly record struct CommandKey(string Kind, string Name, string Type, UInt128 Arguments)
+    {
+        public static CommandKey Of(Call call) =>
+            new(call.Kind, call.Name, call.Type, XxHash128.HashToUInt128(call.Message.Span));
+    }
+
+    /// <param name="Entry">The command's entry in the journal.</param>
+    /// <param name="Key">What the command has in common with a retry of it.</param>
+    /// <param name="Outcome">Its answer.</param>
+    /// <param name="Next">The index of the first command that was sent after that answer.</param>
+    /// <param name="WasKept">Whether the answer is that of an earlier attempt.</param>
+    private sealed record Failure(AwaitedCall Entry, CommandKey Key, Outcome Outcome, int Next, bool WasKept);
+}
