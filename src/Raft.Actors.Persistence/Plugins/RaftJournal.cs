@@ -35,19 +35,15 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
-        Task<Page>? NextPage() => read.Max > 0 && read.After < read.To
-            ? group.AskAsync(new Request { Read = read }, CancellationToken.None, mayStayHere: true)
-            : null;
+        Task<Page> AskAsync(Read next) => group.AskAsync(new Request { Read = next }, CancellationToken.None, mayStayHere: true);
         read.After = Math.Max(1, fromSequenceNr) - 1;
-        for (var next = NextPage(); next is not null;)
+        await foreach (var page in ReplayPages.ReadAsync(read, AskAsync).ConfigureAwait(false))
         {
-            // The group reads the next page while this one is deserialized.
-            var page = await next.ConfigureAwait(false);
-            (read.After, read.To, read.Max) = (page.Position, Math.Min(read.To, page.End), read.Max - page.Rows.Count);
-            next = NextPage();
             foreach (var stored in page.Rows.Select(row => Event.Parser.ParseFrom(row.Body)))
             {
-                if (await group.LoadAsync(_system, stored.Payload, default).ConfigureAwait(false) is not { } payload) continue;
+                var payload = await group.LoadAsync(_system, stored.Payload, default).ConfigureAwait(false);
+                if (payload is null && stored.Payload.Upload is not null) throw ReplayPages.Overtaken(persistenceId);
+                if (payload is null) continue;
                 recoveryCallback(new Persistent(
                     payload, stored.SequenceNr, persistenceId, stored.Manifest, isDeleted: false, ActorRefs.NoSender,
                     stored.Writer, stored.Timestamp));

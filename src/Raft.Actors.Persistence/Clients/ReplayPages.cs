@@ -1,0 +1,34 @@
+using Raft.Actors.Persistence.Protocol;
+
+namespace Raft.Actors.Persistence.Clients;
+
+/// <summary>Reads the events of a recovery, a page at a time, and fails instead of leaving a hole in them.</summary>
+internal static class ReplayPages
+{
+    /// <param name="read">The events. It is changed.</param>
+    /// <param name="ask">Reads a page.</param>
+    /// <exception cref="IOException">A deletion has overtaken the replay.</exception>
+    public static async IAsyncEnumerable<Page> ReadAsync(Read read, Func<Read, Task<Page>> ask)
+    {
+        Task<Page>? NextPage() => read.Max > 0 && read.After < read.To ? ask(read) : null;
+        var last = 0L;
+        for (var next = NextPage(); next is not null;)
+        {
+            var page = await next.ConfigureAwait(false);
+
+            // Rejected writes leave gaps too. But a deletion begins with the oldest event, so it has also taken the last one.
+            if (last > 0 && page.Rows.FirstOrDefault()?.Number != last + 1
+                && await ask(new Read(read) { After = last - 1, To = last }).ConfigureAwait(false) is { Rows.Count: 0 })
+                throw Overtaken(read.Name);
+            (read.After, read.To, read.Max) = (page.Position, Math.Min(read.To, page.End), read.Max - page.Rows.Count);
+            last = page.Rows.LastOrDefault()?.Number ?? last;
+
+            // The group reads the next page while this one is deserialized.
+            next = NextPage();
+            yield return page;
+        }
+    }
+
+    public static IOException Overtaken(string persistenceId) =>
+        new($"Events of {persistenceId} were deleted while they were replayed. The actor has to recover again.");
+}
