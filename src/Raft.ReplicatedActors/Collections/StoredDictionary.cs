@@ -99,7 +99,7 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     public void Clear() => _elements.Clear();
 
     /// <summary>Returns the entries from a key on, which need not exist. They are read as they are enumerated.</summary>
-    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(PositionOf(first));
+    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(SortKeyOf(first));
 
     /// <inheritdoc/>
     public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Entries("").GetEnumerator();
@@ -147,18 +147,17 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
                 + "Give the state a new [StateVersion], and a migration that gives the keys one spelling.");
     }
 
-    private static string SortKeyOf(TKey key) =>
-        key is DateTime { Kind: DateTimeKind.Local } local && TimeZoneInfo.Local.IsInvalidTime(local)
-            ? throw new ArgumentException($"The local clock skips {local:s}, so it would find another key: use UTC.", nameof(key))
-            : PositionOf(key);
-
-    private static string PositionOf(TKey key) =>
-        key is string text ? SortKeys.OfAnyLength(text) : KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key)));
+    /// <summary>As in an ordinary dictionary, the kind of a date does not count.</summary>
+    private static string SortKeyOf(TKey key) => key switch
+    {
+        string text => SortKeys.OfAnyLength(text),
+        DateTime date => KeyType!.Key(DateTime.SpecifyKind(date, DateTimeKind.Utc)),
+        _ => KeyType!.Key(key ?? throw new ArgumentNullException(nameof(key))),
+    };
 
     /// <summary>Spells a key as an ordinary dictionary does, which finds the unknown members of a value by that name.</summary>
     private static string NameOf(TKey key)
     {
-        if (key is DateTime { Kind: DateTimeKind.Local } local) key = (TKey)(object)local.ToUniversalTime();
         var isPlain = key is string or int or long or Guid
             || (key is double or float && !double.IsFinite(Convert.ToDouble(key, CultureInfo.InvariantCulture)));
         return isPlain
@@ -166,10 +165,15 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
             : JsonSerializer.SerializeToElement(new Dictionary<TKey, int> { [key] = 0 }).EnumerateObject().First().Name;
     }
 
-    /// <summary>By default, a date would be read in the time zone of the node.</summary>
-    private static TKey Parse(string name) => typeof(TKey) == typeof(DateTime)
-        ? (TKey)(object)DateTime.Parse(name, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind)
-        : TKey.Parse(name, CultureInfo.InvariantCulture);
+    private static TKey Parse(string name) =>
+        typeof(TKey) == typeof(DateTime) ? (TKey)(object)ParseDate(name) : TKey.Parse(name, CultureInfo.InvariantCulture);
+
+    /// <summary>
+    /// A local date keeps its time of day, or a node in another time zone would not find the keys that it lists.
+    /// </summary>
+    private static DateTime ParseDate(string name) => name is [.. var clock, '+' or '-', _, _, ':', _, _]
+        ? DateTime.SpecifyKind(DateTime.Parse(clock, CultureInfo.InvariantCulture), DateTimeKind.Local)
+        : DateTime.Parse(name, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind);
 
     private Element<TValue>? Load(TKey key) =>
         SortKeyOf(key) is var sorted && _elements.Find(sorted) is { } element ? _elements.Load(sorted, element) : null;

@@ -46,14 +46,16 @@ public sealed class LocalDateTests : IDisposable
     }
 
     [ZoneFact]
-    public void A_time_that_the_clock_skips_does_not_replace_the_next_hour_in_a_stored_dictionary()
+    public void A_stored_dictionary_returns_and_finds_its_local_keys_as_they_were_added_in_any_time_zone()
     {
-        var (skipped, next) = (Hours(day: 31).ElementAt(1), Hours(day: 31).ElementAt(2));
-        var readings = new StoredDictionary<DateTime, int> { [next] = 3 };
+        DateTime[] keys = [new(0, DateTimeKind.Local), .. Hours(day: 31)];
+        var readings = new StoredDictionary<DateTime, int>(keys.ToDictionary(key => key, key => key.Hour));
 
-        Assert.Throws<ArgumentException>(() => readings[skipped] = 2);
-        Assert.Throws<ArgumentException>(() => readings.Remove(skipped));
-        Assert.Equal(3, Assert.Single(readings.From(skipped)).Value);
+        SetZone("America/Chicago");
+
+        Assert.Equal(keys.Select(key => (key, key.Kind)), readings.Keys.Select(key => (key, key.Kind)));
+        Assert.All(keys, key => Assert.Equal(key.Hour, readings[key]));
+        Assert.Equal(2, readings[new DateTime(2024, 3, 31, 2, 0, 0, DateTimeKind.Unspecified)]);
     }
 
     private static IEnumerable<DateTime> Hours(int day) =>
