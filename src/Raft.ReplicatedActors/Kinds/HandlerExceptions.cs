@@ -20,8 +20,6 @@ internal static class HandlerExceptions
     private const int MaxMessageLength = 4000;
     private const int MaxBytes = 32 << 10;
 
-    private static readonly ConditionalWeakTable<Exception, Outcome> Origins = [];
-
     private static readonly StateCodec Codec = StateCodec.Of(new JsonRaftCodec(JsonSerializerOptions.Default));
 
     private static readonly Type[] Common =
@@ -54,12 +52,7 @@ internal static class HandlerExceptions
         var own = thrown.IsPartial
             ? null
             : UserCode.OrDefault(() => ClassOf(thrown.Type, handler) is { } type ? Create(type, thrown) : null);
-        if (own is not null && IsDeclared(own, handler))
-        {
-            Origins.AddOrUpdate(own, outcome);
-            return own;
-        }
-
+        if (own is not null && IsDeclared(own, handler)) return own;
 #pragma warning disable CA2201 // It stands for a class that this program does not have.
         return new ActorFailedException(
             failure.Message, own ?? new Exception($"{StoredName.LocalOf(thrown.Type)}: {thrown.Message}"))
@@ -68,12 +61,6 @@ internal static class HandlerExceptions
             Outcome = outcome,
         };
     }
-
-    /// <summary>
-    /// Returns the answer of an actor that an exception was made from, also for a declared one; null for any other.
-    /// </summary>
-    public static Outcome? OutcomeOf(Exception failure) =>
-        Origins.TryGetValue(failure, out var outcome) ? outcome : Outcomes.Of(failure);
 
     public static bool IsDeclared(Exception failure, MessageHandler handler) =>
         handler.Method.Throws.Any(type => type.IsInstanceOfType(failure));

@@ -14,7 +14,10 @@ internal sealed class CaughtFailures
 
     /// <summary>The commands that were sent after the first failure.</summary>
     private readonly List<(AwaitedCall? Entry, CommandKey Key)> _later = [];
-    private readonly HashSet<Outcome> _causes = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The exception that the handler has got for each answer, and those that have ended the attempt.</summary>
+    private readonly Dictionary<Outcome, Exception> _raised = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<Exception?> _causes = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="call">The command.</param>
     /// <param name="entry">Its entry in the journal; null if it has an idempotency key instead.</param>
@@ -30,12 +33,18 @@ internal sealed class CaughtFailures
             _failures.Add(new Failure(entry, CommandKey.Of(call), outcome, _later.Count, WasKept: !entry.Outcome.IsEmpty));
     }
 
+    /// <summary>The handler gets an exception for an answer.</summary>
+    public void OnRaised(Outcome outcome, Exception raised)
+    {
+        if (_failures.FindLast(one => ReferenceEquals(one.Outcome, outcome)) is not null) _raised[outcome] = raised;
+    }
+
     /// <summary>An exception ends the attempt.</summary>
     public void OnThrown(Exception thrown)
     {
         for (Exception? cause = thrown; cause is not null; cause = cause is AggregateException ? null : cause.InnerException)
         {
-            if (HandlerExceptions.OutcomeOf(cause) is { } outcome) _causes.Add(outcome);
+            _causes.Add(cause);
             foreach (var inner in (cause as AggregateException)?.InnerExceptions.AsEnumerable() ?? []) OnThrown(inner);
         }
     }
@@ -44,9 +53,7 @@ internal sealed class CaughtFailures
     /// Tells the journal which failures the next attempt gets again. One that has ended this attempt would end each further one,
     /// so it is kept only if it is a refusal, whose undo must hold.
     /// </summary>
-    /// <param name="journal">The journal.</param>
-    /// <param name="isParallel">Whether later commands may be those of other branches, of which only one exception shows.</param>
-    public void Settle(CallJournal journal, bool isParallel)
+    public void Settle(CallJournal journal)
     {
         var (last, lastOf) = (-1, new Dictionary<CommandKey, int>());
         foreach (var (index, (entry, key)) in _later.Index())
@@ -57,15 +64,21 @@ internal sealed class CaughtFailures
 
         var followed = _failures.FindAll(one => one.WasKept
             || (one.Entry.HasFailed && one.Next <= (one.Outcome.HasRefused ? last : lastOf.GetValueOrDefault(one.Key, -1))));
-        var areUncaught = isParallel && followed.Exists(one => _causes.Contains(one.Outcome));
+
+        // Only other branches can follow an uncaught exception. Task.WhenAll throws one for all, so the others share its fate.
+        var endsUncaught = followed.Exists(one => IsCause(one) && IsUncaught(one));
         foreach (var one in followed)
         {
-            if (areUncaught || (one.Outcome.HasFailed && _causes.Contains(one.Outcome))) journal.ForgetFailure(one.Entry);
+            if ((endsUncaught && IsUncaught(one)) || (one.Outcome.HasFailed && IsCause(one))) journal.ForgetFailure(one.Entry);
             else if (!one.WasKept) journal.KeepFailure(one.Entry, one.Outcome);
         }
 
         _failures.Clear();
     }
+
+    private bool IsCause(Failure failure) => _causes.Contains(_raised.GetValueOrDefault(failure.Outcome));
+
+    private bool IsUncaught(Failure failure) => !CatchBlocks.MayHaveCaught(_raised.GetValueOrDefault(failure.Outcome));
 
     private readonly record struct CommandKey(string Kind, string Name, string Type, UInt128 Arguments)
     {

@@ -141,7 +141,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         : null;
 
     /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
-    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited(_isParallel);
+    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
 
     /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
     public IReadOnlyList<SentCall> Close() => Volatile.Read(ref _repeatable)?.Close() ?? [];
@@ -261,8 +261,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
             return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.ReadShared<T>(result);
         }
-        catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
+        catch (Exception e) when (Outcomes.Of(e) is { } outcome && !outcome.IsFinal())
         {
+            var own = e is ActorFailedException failed
+                ? Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(failed, message.GetType())
+                : null;
+            Volatile.Read(ref _repeatable)?.OnRaised(outcome, own ?? e);
+            if (own is null) throw;
             throw own;
         }
     }

@@ -33,11 +33,11 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     private bool IsReordered => _matchers.Values.Any(matcher => matcher.IsReordered);
 
     /// <inheritdoc cref="HandlerCalls.Awaited"/>
-    public IReadOnlyList<AwaitedCall> Awaited(bool isParallel)
+    public IReadOnlyList<AwaitedCall> Awaited()
     {
         lock (_lock)
         {
-            _caught?.Settle(_journal!, isParallel);
+            _caught?.Settle(_journal!);
             return [.. _journal?.All ?? [], .. Queries.Binding()];
         }
     }
@@ -47,6 +47,12 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     {
         if (failure is not ActorRefusedException) Queries.OnFailed(failure);
         lock (_lock) _caught?.OnThrown(failure);
+    }
+
+    /// <inheritdoc cref="CaughtFailures.OnRaised"/>
+    public void OnRaised(Outcome outcome, Exception raised)
+    {
+        lock (_lock) _caught?.OnRaised(outcome, raised);
     }
 
     /// <summary>Returns the answer that an earlier attempt has got for a command.</summary>

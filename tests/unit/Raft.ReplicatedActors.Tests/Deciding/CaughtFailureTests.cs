@@ -27,16 +27,24 @@ public sealed class CaughtFailureTests : WorkerTests
     [InlineData(true)]
     public async Task A_refusal_of_the_library_is_final_once_the_handler_has_acted_on_it(bool rethrows)
     {
-        var refused = Counting(failures: 1, Cycle());
+        var refused = Counting(failures: 2, Cycle());
 
         await RunAsync(async context =>
         {
-            if (await TryAsync(context, "bob", refused) is not ActorRefusedException refusal) return;
-            await context.Get<Worker>("dan").AskAsync(new Add(10));
-            if (_runs == 1) throw rethrows ? refusal : new IOException();
+            try
+            {
+                await Task.WhenAll(context.Get<Worker>("bob").AskAsync(refused), context.Get<Worker>("eve").AskAsync(refused));
+            }
+            catch (ActorRefusedException)
+            {
+                await context.Get<Worker>("dan").AskAsync(new Add(10));
+                if (_runs == 1 && rethrows) throw;
+            }
+
+            if (_runs == 1) throw new IOException();
         });
 
-        Assert.Equal((2, 0, 10), (_runs, CountOf("bob"), CountOf("dan")));
+        Assert.Equal((2, 0, 0, 10), (_runs, CountOf("bob"), CountOf("eve"), CountOf("dan")));
     }
 
     [Fact]
@@ -56,6 +64,22 @@ public sealed class CaughtFailureTests : WorkerTests
         });
 
         Assert.Equal((2, 1, 1, 10), (_runs, CountOf("bob"), CountOf("eve"), CountOf("dan")));
+    }
+
+    [Fact]
+    public async Task A_retried_command_takes_effect_once_although_a_refusal_in_a_later_branch_ends_the_attempt()
+    {
+        var (flaky, refused) = (Counting(failures: 1, new IOException()), Counting(failures: 1, Cycle()));
+
+        await RunAsync(async context =>
+        {
+            if (await TryAsync(context, "bob", flaky) is not null) await context.Get<Worker>("bob").AskAsync(flaky);
+            var branch = context.Get<Worker>("eve").AskAsync(refused);
+            for (var step = 1; step <= 4; step++) await context.Get<Worker>("dan").AskAsync(new Add(step));
+            await branch;
+        });
+
+        Assert.Equal((2, 1, 1), (_runs, CountOf("bob"), CountOf("eve")));
     }
 
     [Fact]
