@@ -17,6 +17,9 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.Journal);
     private readonly CallOrder _order = new();
 
+    /// <summary>A deletion takes many commands. Writes need not wait for it, but a replay from the first event does.</summary>
+    private readonly CallOrder _deletions = new();
+
     /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
     private readonly Lock _answering = new();
 
@@ -33,6 +36,8 @@ internal sealed class RaftJournal : AsyncWriteJournal
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
+        if (fromSequenceNr <= 1)
+            await _deletions.RunAsync(persistenceId, static () => Task.FromResult(Done.Instance)).ConfigureAwait(false);
         var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
         Task<Page> AskAsync(Read next) => group.AskAsync(new Request { Read = next }, CancellationToken.None, mayStayHere: true);
@@ -71,13 +76,17 @@ internal sealed class RaftJournal : AsyncWriteJournal
     }
 
     /// <summary>The bound is fixed first, so that a deletion of everything never takes later events.</summary>
-    protected override async Task DeleteMessagesToAsync(
-        string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
+    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
-        var highest = await ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken).ConfigureAwait(false);
-        var delete = new DeleteEvents { PersistenceId = persistenceId, To = Math.Min(toSequenceNr, highest) };
-        var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
-        await group.DeleteAsync(new Operation { DeleteEvents = delete }, cancellationToken).ConfigureAwait(false);
+        var reading = ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken);
+        return _deletions.RunAsync(persistenceId, async () =>
+        {
+            var highest = await reading.ConfigureAwait(false);
+            var delete = new DeleteEvents { PersistenceId = persistenceId, To = Math.Min(toSequenceNr, highest) };
+            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
+            await group.DeleteAsync(new Operation { DeleteEvents = delete }, cancellationToken).ConfigureAwait(false);
+            return Done.Instance;
+        });
     }
 
     private async Task WriteAsync(WriteMessages request, IActorRef self)

@@ -69,6 +69,18 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
     }
 
     [Fact]
+    public async Task A_restarted_actor_does_not_replay_what_it_was_still_deleting()
+    {
+        await _actor.WriteAsync(1, [.. Enumerable.Repeat("old", 5000), "new"]);
+        var restarted = new Probe(_service) { Id = _actor.Id };
+
+        var deleting = _actor.DeleteAsync(5000);
+
+        Assert.Equal("new | 5001", await restarted.ReplayAsync());
+        await deleting;
+    }
+
+    [Fact]
     public async Task A_rejected_atomic_write_stores_none_of_its_events_and_spares_the_others()
     {
         AtomicWrite[] writes = [_actor.Atomic(1, "a"), _actor.Atomic(2, "b", new Unserializable()), _actor.Atomic(4, "d")];
