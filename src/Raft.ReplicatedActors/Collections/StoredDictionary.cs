@@ -158,6 +158,8 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     /// <summary>Spells a key as an ordinary dictionary does, which finds the unknown members of a value by that name.</summary>
     private static string NameOf(TKey key)
     {
+        if (key is DateTime { Kind: DateTimeKind.Local } local && local.ToUniversalTime().ToLocalTime() != local)
+            throw new ActorDefinitionException($"The local time {local:s} does not exist, so it can't be a key: use UTC.");
         var isPlain = key is string or int or long or Guid
             || (key is double or float && !double.IsFinite(Convert.ToDouble(key, CultureInfo.InvariantCulture)));
         return isPlain
@@ -171,9 +173,15 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     /// <summary>
     /// A local date keeps its time of day, or a node in another time zone would not find the keys that it lists.
     /// </summary>
-    private static DateTime ParseDate(string name) => name is [.. var clock, '+' or '-', _, _, ':', _, _]
-        ? DateTime.SpecifyKind(DateTime.Parse(clock, CultureInfo.InvariantCulture), DateTimeKind.Local)
-        : DateTime.Parse(name, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind);
+    private static DateTime ParseDate(string name)
+    {
+        if (name is not [.., '+' or '-', _, _, ':', _, _])
+            return DateTime.Parse(name, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind);
+
+        // Only a converted date knows which of the two equal hours at the end of summer time it is in.
+        var date = DateTimeOffset.Parse(name, CultureInfo.InvariantCulture);
+        return date.LocalDateTime == date.DateTime ? date.LocalDateTime : DateTime.SpecifyKind(date.DateTime, DateTimeKind.Local);
+    }
 
     private Element<TValue>? Load(TKey key) =>
         SortKeyOf(key) is var sorted && _elements.Find(sorted) is { } element ? _elements.Load(sorted, element) : null;

@@ -48,14 +48,25 @@ public sealed class LocalDateTests : IDisposable
     [ZoneFact]
     public void A_stored_dictionary_returns_and_finds_its_local_keys_as_they_were_added_in_any_time_zone()
     {
-        DateTime[] keys = [new(0, DateTimeKind.Local), .. Hours(day: 31)];
+        DateTime[] keys = [.. Hours(day: 30)];
         var readings = new StoredDictionary<DateTime, int>(keys.ToDictionary(key => key, key => key.Hour));
 
         SetZone("America/Chicago");
 
         Assert.Equal(keys.Select(key => (key, key.Kind)), readings.Keys.Select(key => (key, key.Kind)));
         Assert.All(keys, key => Assert.Equal(key.Hour, readings[key]));
-        Assert.Equal(2, readings[new DateTime(2024, 3, 31, 2, 0, 0, DateTimeKind.Unspecified)]);
+        Assert.Equal(2, readings[new DateTime(2024, 3, 30, 2, 0, 0, DateTimeKind.Unspecified)]);
+    }
+
+    [ZoneFact]
+    public void A_stored_dictionary_refuses_local_times_that_do_not_exist_and_keeps_one_that_exists_twice()
+    {
+        var repeated = new DateTime(2024, 10, 27, 0, 0, 0, DateTimeKind.Utc);
+        var readings = new StoredDictionary<DateTime, int> { [repeated.ToLocalTime()] = 1 };
+
+        Assert.Throws<ActorDefinitionException>(() => readings[Hours(day: 31).ElementAt(1)] = 1);
+        Assert.Throws<ActorDefinitionException>(() => readings[new DateTime(0, DateTimeKind.Local)] = 1);
+        Assert.Equal(repeated, Assert.Single(readings.Keys).ToUniversalTime());
     }
 
     private static IEnumerable<DateTime> Hours(int day) =>
