@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
