@@ -12,8 +12,8 @@ internal static class CatchBlocks
     /// Whether a method on its way, outside this library and .NET, has a <c>catch</c>. A <c>finally</c> that awaits is compiled
     /// to one. In doubt, the answer is yes.
     /// </summary>
-    public static bool MayHaveCaught(Exception? failure) => failure is null
-        || new StackTrace(failure).GetFrames() is not [_, ..] frames || frames.Any(frame => MayCatch(frame.GetMethod()));
+    public static bool MayHaveCaught(Exception failure) =>
+        new StackTrace(failure).GetFrames() is not [_, ..] frames || frames.Any(frame => MayCatch(frame.GetMethod()));
 
     private static bool MayCatch(MethodBase? method)
     {

@@ -9,6 +9,9 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// </summary>
 internal sealed class CaughtFailures
 {
+    /// <summary>Reading a stack trace is slow. After so many, every exception counts as caught.</summary>
+    private const int MaxTraces = 10_000;
+
     private readonly List<Failure> _failures = [];
 
     /// <summary>The commands that were sent after the first failure.</summary>
@@ -18,11 +21,22 @@ internal sealed class CaughtFailures
     private readonly Dictionary<Outcome, Exception> _raised = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<Exception?> _causes = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>The exceptions that had passed no <c>catch</c> whenever the handler went on to a command.</summary>
+    private readonly HashSet<Exception> _uncaught = new(ReferenceEqualityComparer.Instance);
+    private int _traces;
+
     /// <param name="call">The command.</param>
     /// <param name="entry">Its entry in the journal; null if it has an idempotency key instead.</param>
     public void OnSending(Call call, AwaitedCall? entry)
     {
         if (_failures.Count > 0) _later.Add((entry, CommandKey.Of(call)));
+        OnGoingOn();
+    }
+
+    /// <summary>The handler awaits another command. The traces are read now, because a later throw may replace them.</summary>
+    public void OnGoingOn()
+    {
+        if (_uncaught.Count > 0) _uncaught.RemoveWhere(raised => ++_traces > MaxTraces || CatchBlocks.MayHaveCaught(raised));
     }
 
     /// <summary>The receiver or the journal has answered a command.</summary>
@@ -35,7 +49,8 @@ internal sealed class CaughtFailures
     /// <summary>The handler gets an exception for an answer.</summary>
     public void OnRaised(Outcome outcome, Exception raised)
     {
-        if (_failures.FindLast(one => ReferenceEquals(one.Outcome, outcome)) is not null) _raised[outcome] = raised;
+        if (_failures.FindLast(one => ReferenceEquals(one.Outcome, outcome)) is not null)
+            _uncaught.Add(_raised[outcome] = raised);
     }
 
     /// <summary>An exception ends the attempt.</summary>
@@ -77,7 +92,8 @@ internal sealed class CaughtFailures
 
     private bool IsCause(Failure failure) => _causes.Contains(_raised.GetValueOrDefault(failure.Outcome));
 
-    private bool IsUncaught(Failure failure) => !CatchBlocks.MayHaveCaught(_raised.GetValueOrDefault(failure.Outcome));
+    private bool IsUncaught(Failure failure) =>
+        _raised.TryGetValue(failure.Outcome, out var raised) && _uncaught.Contains(raised);
 
     private readonly record struct CommandKey(string Kind, string Name, string Type, UInt128 Arguments)
     {

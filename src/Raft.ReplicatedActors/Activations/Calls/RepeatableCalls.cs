@@ -59,7 +59,12 @@ internal sealed class RepeatableCalls(ActorJob job, Action requireOpen, Func<Tim
     public Outcome Recall(Call call, AwaitedCall noted)
     {
         var outcome = new Outcome(Outcome.Parser.ParseFrom(noted.Outcome)) { Mark = noted.Mark };
-        lock (_lock) _caught!.OnAnswered(call, noted, outcome);
+        lock (_lock)
+        {
+            _caught!.OnGoingOn();
+            _caught.OnAnswered(call, noted, outcome);
+        }
+
         return outcome;
     }
 

@@ -48,18 +48,34 @@ public sealed class CaughtFailureTests : WorkerTests
     }
 
     [Fact]
+    public async Task A_refusal_that_a_helper_has_caught_stays_final_when_the_handler_throws_it_anew()
+    {
+        var refused = Counting(failures: 1, Cycle());
+
+        await RunAsync(async context =>
+        {
+            if (await TryAsync(context, "bob", refused) is not { } refusal) return;
+            await context.Get<Worker>("dan").AskAsync(new Add(10));
+            if (_runs < 3) throw refusal;
+        });
+
+        Assert.Equal((3, 0, 10), (_runs, CountOf("bob"), CountOf("dan")));
+    }
+
+    [Fact]
     public async Task A_refusal_of_the_library_that_ends_one_branch_is_not_made_final_by_another()
     {
         var refused = Counting(failures: 2, Cycle());
 
-        await RunAsync(context =>
+        await RunAsync(async context =>
         {
+            await using var disposedAfterAllBranches = new MemoryStream();
             async Task AddAsync()
             {
                 for (var step = 1; step <= 4; step++) await context.Get<Worker>("dan").AskAsync(new Add(step));
             }
 
-            return Task.WhenAll(
+            await Task.WhenAll(
                 context.Get<Worker>("bob").AskAsync(refused), context.Get<Worker>("eve").AskAsync(refused), AddAsync());
         });
 
