@@ -60,7 +60,7 @@ internal sealed class LeaderHibernation(
     {
         if (node.Now - _usedAt < node.Settings.HibernateAfter || !IsSettled) return 0;
         _proposal ??= (leader.Rounds.Newest, node.Now);
-        if (node.Now - _proposal.Value.At <= node.Settings.ElectionTimeoutMin) return node.Peers.Signals.Epoch;
+        if (node.Now - _proposal.Value.At <= node.Settings.ElectionTimeoutMin) return own.OnProposing();
         OnUsed();
         return 0;
     }

@@ -18,6 +18,8 @@ internal sealed class NodeHibernation(
     NodeContext node, IRaftState state, DurableJournal journal, DurableSender send, ElectionTimer election,
     NodeSnapshots snapshots, LeadershipTransfer transfer)
 {
+    private bool _hasProposed;
+
     public bool MayHibernate => node.Settings is { IsPreVoteOn: true, HibernateAfter.Ticks: > 0 }
         && state.CommitIndex == state.Log.LastIndex
         && journal.DurableIndex == state.Log.LastIndex
@@ -38,10 +40,20 @@ internal sealed class NodeHibernation(
         return signals.Epoch;
     }
 
-    /// <summary>The signals no longer stand for the answers of this follower, which its leader may need for a majority.</summary>
+    /// <summary>Returns the epoch with which this node, as the leader, proposes to hibernate.</summary>
+    public long OnProposing()
+    {
+        _hasProposed = true;
+        return node.Peers.Signals.Epoch;
+    }
+
+    /// <summary>
+    /// The signals no longer stand for this node. Its leader may need it for a majority, and if it has led, a follower may
+    /// hibernate on without knowing that it has stepped down.
+    /// </summary>
     public void OnStopping()
     {
-        if (election.IsSuspended) node.Peers.Signals.BeginEpoch();
+        if (election.IsSuspended || _hasProposed) node.Peers.Signals.BeginEpoch();
     }
 
     /// <summary>

@@ -166,6 +166,21 @@ public sealed class AbsentMemberTests
     }
 
     [Fact]
+    public void Followers_wake_up_when_a_leader_that_has_stepped_down_unnoticed_stops_in_a_running_process()
+    {
+        using var cluster = Led(seed: 1);
+        cluster.Drop<RaftRpc>(from: "n1");
+        cluster.Propose("n1", "b");
+        cluster.Run(Idle);
+        cluster.ExpectNoLeader("n1 n2 n3");
+
+        cluster.FailWrites("n1");
+        cluster.TakeSnapshot("n1");
+
+        cluster.AwaitLeader(Idle, among: "n2 n3");
+    }
+
+    [Fact]
     public void A_group_stays_awake_for_a_silent_node_in_a_running_process()
     {
         using var cluster = Led(seed: 1);
