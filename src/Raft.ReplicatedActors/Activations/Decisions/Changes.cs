@@ -86,6 +86,9 @@ internal static class Changes
     private static void Add(ActorJob job, ActorChange change, WrittenAction written)
     {
         var (action, sent, own) = (written.Action, written.Effect, written.Command);
+
+        // A one-way call that has failed ahead of the commit has grown by the answers of that attempt.
+        if (sent?.Call is { Awaited.Count: > 0 } grown) job.Sequencer.Outbox.RequireFit(job.Key, grown);
         var effect = sent is null ? null : Sign(job, sent, isToActor: action is TellActor);
         switch (action)
         {

@@ -39,12 +39,8 @@ internal sealed class OutboxLimits
     public bool HasMessages(string sender, string receiver) =>
         _lanes.Bytes > 0 && _lanes.Of(Lanes.Between(sender, receiver)).Count > 0;
 
-    /// <summary>A full outbox is not the handler's own refusal, so a message or reminder is tried again.</summary>
-    private static Exception Full(string what) =>
-        Outcomes.CallRefused($"{what}: try again later, and look for failed messages and effects.").ToException();
-
     /// <summary>A message with an ifRefused can travel without its content, and then comes back.</summary>
-    private void RequireFit(string sender, Call message)
+    public void RequireFit(string sender, Call message)
     {
         var content = message.IfRefused is null ? 0 : message.Message.Length;
         var bytes = message.CalculateSize() - content + Encoding.UTF8.GetByteCount(sender) + Overhead;
@@ -53,4 +49,8 @@ internal sealed class OutboxLimits
                 $"{sender} can't send {(message.IfRefused ?? message).Type}: it needs {bytes} bytes, and raft.max-command-bytes "
                 + $"is {_leader.MaxCommandBytes}. Send the data in several messages.");
     }
+
+    /// <summary>A full outbox is not the handler's own refusal, so a message or reminder is tried again.</summary>
+    private static Exception Full(string what) =>
+        Outcomes.CallRefused($"{what}: try again later, and look for failed messages and effects.").ToException();
 }
