@@ -28,6 +28,8 @@ internal sealed class PersistenceGroups : IExtension
 
     public int Count => _groups.Length;
 
+    public SnapshotLoads Loads { get; } = new();
+
     /// <summary>Why this process must not use the groups; null if nothing is known.</summary>
     public string? Mismatch { get; private set; }
 

@@ -7,14 +7,17 @@ internal static class ReplayPages
 {
     /// <param name="read">The events. It is changed.</param>
     /// <param name="ask">Reads a page.</param>
+    /// <param name="hasMissedSnapshot">Whether the recovery would now begin with a later snapshot.</param>
     /// <exception cref="IOException">A deletion has overtaken the replay.</exception>
-    public static async IAsyncEnumerable<Page> ReadAsync(Read read, Func<Read, Task<Page>> ask)
+    public static async IAsyncEnumerable<Page> ReadAsync(Read read, Func<Read, Task<Page>> ask, Func<Task<bool>> hasMissedSnapshot)
     {
         Task<Page>? NextPage() => read.Max > 0 && read.After < read.To ? ask(read) : null;
         var last = 0L;
         for (var next = NextPage(); next is not null;)
         {
             var page = await next.ConfigureAwait(false);
+            var startsLate = last == 0 && page.Rows.FirstOrDefault()?.Number != read.After + 1;
+            if (startsLate && await hasMissedSnapshot().ConfigureAwait(false)) throw Overtaken(read.Name);
 
             // Rejected writes leave gaps too. But a deletion begins with the oldest event, so it has also taken the last one.
             if (last > 0 && page.Rows.FirstOrDefault()?.Number != last + 1

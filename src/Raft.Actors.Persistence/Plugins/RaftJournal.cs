@@ -23,14 +23,15 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
     private readonly Lock _answering = new();
 
-    public override Task<long> ReadHighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        _order.RunAsync(persistenceId, async () =>
-        {
-            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
-            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
-            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
-        });
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        var highest = await HighestAsync(persistenceId, cancellationToken).ConfigureAwait(false);
+
+        // Without later events, no replay follows.
+        if (highest <= fromSequenceNr) _ = _groups.Loads.Take(persistenceId, fromSequenceNr);
+        return highest;
+    }
 
     public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
@@ -42,7 +43,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
         Task<Page> AskAsync(Read next) => group.AskAsync(new Request { Read = next }, CancellationToken.None, mayStayHere: true);
         read.After = Math.Max(1, fromSequenceNr) - 1;
-        await foreach (var page in ReplayPages.ReadAsync(read, AskAsync).ConfigureAwait(false))
+        var later = _groups.Loads.Take(persistenceId, read.After);
+        async Task<bool> HasMissedSnapshotAsync() => later is not null
+            && await group.AskAsync(new Request { Snapshot = later }, default).ConfigureAwait(false) is { Rows.Count: > 0 };
+        await foreach (var page in ReplayPages.ReadAsync(read, AskAsync, HasMissedSnapshotAsync).ConfigureAwait(false))
         {
             foreach (var stored in page.Rows.Select(row => Event.Parser.ParseFrom(row.Body)))
             {
@@ -78,7 +82,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The bound is fixed first, so that a deletion of everything never takes later events.</summary>
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
-        var reading = ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken);
+        var reading = HighestAsync(persistenceId, cancellationToken);
         return _deletions.RunAsync(persistenceId, async () =>
         {
             var highest = await reading.ConfigureAwait(false);
@@ -88,6 +92,14 @@ internal sealed class RaftJournal : AsyncWriteJournal
             return Done.Instance;
         });
     }
+
+    private Task<long> HighestAsync(string persistenceId, CancellationToken cancellationToken) =>
+        _order.RunAsync(persistenceId, async () =>
+        {
+            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
+            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
+            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
+        });
 
     private async Task WriteAsync(WriteMessages request, IActorRef self)
     {

@@ -27,10 +27,13 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             {
                 var stored = Snapshot.Parser.ParseFrom(row.Body);
                 var metadata = new SnapshotMetadata(persistenceId, row.Number, new DateTime(stored.Timestamp, DateTimeKind.Utc));
-                if (await group.LoadAsync(_system, stored.Payload, cancellationToken).ConfigureAwait(false) is { } state)
-                    return new SelectedSnapshot(metadata, state);
+                if (await group.LoadAsync(_system, stored.Payload, cancellationToken).ConfigureAwait(false) is not { } state)
+                    continue;
+                _groups.Loads.Add(request.Snapshot, row.Number);
+                return new SelectedSnapshot(metadata, state);
             }
 
+            _groups.Loads.Add(request.Snapshot, found: 0);
             return null!;
         });
 

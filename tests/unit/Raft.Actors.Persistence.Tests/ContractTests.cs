@@ -57,6 +57,41 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
     }
 
     [Theory]
+    [InlineData(0, 2)]
+    [InlineData(0, 3)]
+    [InlineData(1, 2)]
+    [InlineData(2, 3)]
+    public async Task A_recovery_fails_if_another_writer_replaces_its_first_events_with_a_snapshot(long loaded, long saved)
+    {
+        await _actor.WriteAsync(1, "a", "b", "c");
+        if (loaded > 0) await _actor.SaveAsync(loaded, "old");
+        await _actor.LoadAsync(SnapshotSelectionCriteria.Latest);
+        await _actor.SaveAsync(saved, "new");
+        await _actor.DeleteAsync(saved);
+
+        _actor.Journal(new ReplayMessages(loaded + 1, 9, 9, _actor.Id, _actor.Ref));
+
+        Assert.EndsWith("has to recover again.", (await _actor.ExpectAsync<ReplayMessagesFailure>()).Cause.Message);
+        Assert.Equal("new", await _actor.LoadAsync(SnapshotSelectionCriteria.Latest));
+        Assert.EndsWith("| 3", await _actor.ReplayAsync(saved + 1));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_recovery_that_does_not_want_the_snapshot_gets_the_events_that_are_left(long maxSnapshot)
+    {
+        await _actor.LoadAsync(SnapshotSelectionCriteria.Latest);
+        await _actor.ReplayAsync();
+        await _actor.WriteAsync(1, "a", "b", "c");
+        await _actor.SaveAsync(2, "state");
+        await _actor.DeleteAsync(2);
+
+        Assert.Null(await _actor.LoadAsync(maxSnapshot == 0 ? SnapshotSelectionCriteria.None : new(maxSnapshot)));
+        Assert.Equal("c | 3", await _actor.ReplayAsync());
+    }
+
+    [Theory]
     [InlineData(2, "c | 3")]
     [InlineData(long.MaxValue, "| 3")]
     public async Task A_deletion_leaves_the_highest_number_as_it_is(long to, string expected)

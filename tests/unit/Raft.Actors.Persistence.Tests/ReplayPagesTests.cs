@@ -33,7 +33,8 @@ public sealed class ReplayPagesTests
         }
 
         List<long> replayed = [];
-        await foreach (var page in ReplayPages.ReadAsync(new Read { To = long.MaxValue, Max = long.MaxValue }, AskAsync))
+        var all = new Read { To = long.MaxValue, Max = long.MaxValue };
+        await foreach (var page in ReplayPages.ReadAsync(all, AskAsync, hasMissedSnapshot: () => Task.FromResult(false)))
             replayed.AddRange(page.Rows.Select(row => row.Number));
         return replayed;
     }
