@@ -9,7 +9,8 @@ internal static class ReplayPages
     /// <param name="ask">Reads a page.</param>
     /// <param name="hasMissedSnapshot">Whether the recovery would now begin with a later snapshot.</param>
     /// <exception cref="IOException">A deletion has overtaken the replay.</exception>
-    public static async IAsyncEnumerable<Page> ReadAsync(Read read, Func<Read, Task<Page>> ask, Func<Task<bool>> hasMissedSnapshot)
+    public static async IAsyncEnumerable<Page> ReadAsync(
+        Read read, Func<Read, Task<Page>> ask, Func<Task<bool>> hasMissedSnapshot)
     {
         Task<Page>? NextPage() => read.Max > 0 && read.After < read.To ? ask(read) : null;
         var last = 0L;
