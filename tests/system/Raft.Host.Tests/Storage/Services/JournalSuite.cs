@@ -309,7 +309,14 @@ public abstract class JournalSuite : IAsyncLifetime
         var service = await StartWithDataAsync();
         var former = await ClustersOfAsync(service);
         foreach (var group in new[] { "a", "tenant" })
-            await service.Groups.GetGroup(group).TakeSnapshotAsync(JournalService.Patience);
+        {
+            // As a follower, n1 may not have applied the write yet, and an empty state gets no store.
+            var own = service.Groups.GetGroup(group);
+            var written = (await own.GetStatusAsync(JournalService.Patience)).LastLogIndex;
+            await Eventually.TrueAsync(async () => (await own.GetStatusAsync(JournalService.Patience)).LastApplied >= written);
+            await own.TakeSnapshotAsync(JournalService.Patience);
+        }
+
         await StopAsync("n1", "n2");
         Assert.NotEmpty(Directory.GetDirectories(Path.Combine(Root.File("n1"), "state-stores")));
 
