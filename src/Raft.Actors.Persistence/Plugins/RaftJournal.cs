@@ -16,6 +16,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
     private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.Journal);
     private readonly CallOrder _order = new();
+    private readonly RequestValue<SnapshotCriteria> _laterSnapshots = new();
 
     /// <summary>A deletion takes many commands. Writes need not wait for it, but a replay from the first event does.</summary>
     private readonly CallOrder _deletions = new();
@@ -23,15 +24,14 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
     private readonly Lock _answering = new();
 
-    public override async Task<long> ReadHighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
-    {
-        var highest = await HighestAsync(persistenceId, cancellationToken).ConfigureAwait(false);
-
-        // Without later events, no replay follows.
-        if (highest <= fromSequenceNr) _ = _groups.Loads.Take(persistenceId, fromSequenceNr);
-        return highest;
-    }
+    public override Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
+        _order.RunAsync(persistenceId, async () =>
+        {
+            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
+            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
+            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
+        });
 
     public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
@@ -43,9 +43,6 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
         Task<Page> AskAsync(Read next) => group.AskAsync(new Request { Read = next }, CancellationToken.None, mayStayHere: true);
         read.After = Math.Max(1, fromSequenceNr) - 1;
-        var later = _groups.Loads.Take(persistenceId, read.After);
-        async Task<bool> HasMissedSnapshotAsync() => later is not null
-            && await group.AskAsync(new Request { Snapshot = later }, default).ConfigureAwait(false) is { Rows.Count: > 0 };
         await foreach (var page in ReplayPages.ReadAsync(read, AskAsync, HasMissedSnapshotAsync).ConfigureAwait(false))
         {
             foreach (var stored in page.Rows.Select(row => Event.Parser.ParseFrom(row.Body)))
@@ -66,6 +63,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (message is ReplayMessages replay) return Replay(receive, replay);
         if (message is not WriteMessages request) return base.AroundReceive(receive, message);
         _ = WriteAsync(request, Self);
         return true;
@@ -82,7 +80,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The bound is fixed first, so that a deletion of everything never takes later events.</summary>
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
-        var reading = HighestAsync(persistenceId, cancellationToken);
+        var reading = ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken);
         return _deletions.RunAsync(persistenceId, async () =>
         {
             var highest = await reading.ConfigureAwait(false);
@@ -93,13 +91,15 @@ internal sealed class RaftJournal : AsyncWriteJournal
         });
     }
 
-    private Task<long> HighestAsync(string persistenceId, CancellationToken cancellationToken) =>
-        _order.RunAsync(persistenceId, async () =>
-        {
-            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
-            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
-            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
-        });
+    private bool Replay(Receive receive, ReplayMessages request) =>
+        _laterSnapshots.With(_groups.Loads.Take(request.PersistentActor), () => base.AroundReceive(receive, request));
+
+    private async Task<bool> HasMissedSnapshotAsync()
+    {
+        if (_laterSnapshots.Value is not { } later) return false;
+        var group = await _groups.GetAsync(later.PersistenceId).ConfigureAwait(false);
+        return await group.AskAsync(new Request { Snapshot = later }, default).ConfigureAwait(false) is { Rows.Count: > 0 };
+    }
 
     private async Task WriteAsync(WriteMessages request, IActorRef self)
     {

@@ -66,8 +66,11 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
         await _actor.WriteAsync(1, "a", "b", "c");
         if (loaded > 0) await _actor.SaveAsync(loaded, "old");
         await _actor.LoadAsync(SnapshotSelectionCriteria.Latest);
-        await _actor.SaveAsync(saved, "new");
-        await _actor.DeleteAsync(saved);
+        var other = new Probe(_service) { Id = _actor.Id };
+        await other.LoadAsync(SnapshotSelectionCriteria.Latest);
+        await other.ReplayAsync(loaded + 1);
+        await other.SaveAsync(saved, "new");
+        await other.DeleteAsync(saved);
 
         _actor.Journal(new ReplayMessages(loaded + 1, 9, 9, _actor.Id, _actor.Ref));
 
@@ -82,7 +85,6 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
     public async Task A_recovery_that_does_not_want_the_snapshot_gets_the_events_that_are_left(long maxSnapshot)
     {
         await _actor.LoadAsync(SnapshotSelectionCriteria.Latest);
-        await _actor.ReplayAsync();
         await _actor.WriteAsync(1, "a", "b", "c");
         await _actor.SaveAsync(2, "state");
         await _actor.DeleteAsync(2);
