@@ -129,10 +129,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     /// </summary>
     public async ValueTask SendRemainingAsync()
     {
-        if (job is not ActorJob { Transaction: null, Recorded.Count: > 0 } sender
-            || (sender.EarlierQueries is null && job.Call.Awaited.Count == 0))
-            return;
-        await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
+        if (job is not ActorJob { Transaction: null, Recorded.Count: > 0 } sender) return;
+        if (sender.EarlierQueries is not null || job.Call.Awaited.Count > 0)
+            await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
+        if (Volatile.Read(ref _order) is { } order) await order.RequireAnswersAsync().ConfigureAwait(true);
     }
 
     /// <summary>The handler has returned or refused. Returns why it fails instead; null if it does not.</summary>

@@ -25,6 +25,12 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     /// </summary>
     private readonly ConcurrentDictionary<string, bool> _blocked = new(concurrencyLevel: 1, capacity: 1);
 
+    /// <summary>The ends of the one-way calls that are under way.</summary>
+    private readonly List<Task> _underWay = [];
+
+    /// <summary>Why a one-way call has ended without an answer, as a sentence; null if none has.</summary>
+    private volatile string? _unanswered;
+
     /// <summary>Whether a command of a handler may have to wait. Most don't, and then need no such object.</summary>
     public static bool IsNeeded(ActorJob job, string receiver) =>
         job.Sequencer.Outbox.HasMessages(job.Key, receiver) || job.Recorded is { Count: > 0 };
@@ -43,6 +49,27 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             var last = lane.TakeWhile(one => one.IsOneWayCall).LastOrDefault(one => !one.IsSent && isChosen(one.Effect!.Call));
             if (last is not null) await WaitAsync(lane.Key, one => one == last).ConfigureAwait(true);
         }
+    }
+
+    /// <summary>
+    /// The handler has returned, perhaps without waiting for a command or after catching its exception. The commit leaves out
+    /// the one-way calls that were sent ahead, so each must have its answer first.
+    /// </summary>
+    /// <exception cref="ActorFailedException">One has none. It may have arrived, so it can't leave with the commit.</exception>
+    public async Task RequireAnswersAsync()
+    {
+        while (FirstUnderWay() is { } end) await end.ConfigureAwait(true);
+        ThrowIfUnanswered();
+    }
+
+    private Task? FirstUnderWay()
+    {
+        lock (_lock) return _underWay.FirstOrDefault();
+    }
+
+    private void ThrowIfUnanswered()
+    {
+        if (_unanswered is { } why) throw Outcomes.Failed(why).ToException();
     }
 
     private async Task WaitAsync(string receiver, Predicate<WrittenAction> mustLeave)
@@ -94,13 +121,16 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             throw new ActorDefinitionException(
                 $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
                 + "what Tell sends to the same actor after the commit. Await the command first.");
+        ThrowIfUnanswered();
         if (message.IsSent || _blocked.ContainsKey(receiver) || !job.Recorded!.TryMark(message, isSent: true)) return;
         var call = message.Effect!.Call.Clone();
         call.Sender = job.Key;
         call.IsRetried = job.Transaction is null;
-        job.Catalog.Shapes.AddText(call);
+        var end = new TaskCompletionSource();
+        lock (_lock) _underWay.Add(end.Task);
         try
         {
+            job.Catalog.Shapes.AddText(call);
             await send(call).ConfigureAwait(true);
         }
         catch (Exception e) when (Outcomes.Of(e) is { } outcome)
@@ -117,6 +147,16 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             job.Recorded.TryMark(message, isSent: false);
             _blocked[receiver] = true;
             if (outcome.Setback != Setback.Behind) throw;
+        }
+        catch (Exception e)
+        {
+            _unanswered = $"{job.Key} could not send the one-way call {call.Type} to {receiver}: {e.Message}";
+            throw;
+        }
+        finally
+        {
+            lock (_lock) _underWay.Remove(end.Task);
+            end.SetResult();
         }
     }
 }

@@ -1,3 +1,4 @@
+using Raft.Actors.Clients;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -78,5 +79,49 @@ public sealed class FailedOneWayCallTests : WorkerTests
 
         Assert.Contains("raft.max-command-bytes is 2000", failure.Message, StringComparison.Ordinal);
         Assert.Equal(1, CountOf("bob"));
+    }
+
+    [Fact]
+    public async Task One_that_its_group_has_not_answered_fails_its_sender_despite_a_catch_and_is_not_overtaken()
+    {
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => WorkAsync("ann", async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", new Add(1)), isOneWayCall: true);
+            Bank.Obstacle = () => new RequestRefusedException("It is too large.");
+            await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(new Add(10)));
+            Bank.Obstacle = () => null;
+            await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(new Add(10)));
+            return "";
+        }));
+
+        Assert.EndsWith("bob: It is too large.", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(0, CountOf("bob"));
+    }
+
+    [Fact]
+    public async Task One_that_is_under_way_when_its_sender_stops_waiting_for_the_command_is_not_lost()
+    {
+        var (gate, runs) = (new TaskCompletionSource(), 0);
+        var failingOnce = new Work(Script(async (state, _) =>
+        {
+            await gate.Task;
+            return ++runs == 1 ? throw new IOException() : $"{++state.Count}";
+        }));
+        var impatience = new TaskCompletionSource();
+        var sending = WorkAsync("ann", async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", failingOnce), isOneWayCall: true);
+            await Task.WhenAny(context.Get<Worker>("bob").AskAsync(new Add(10)), impatience.Task);
+            return "";
+        });
+
+        impatience.SetResult();
+        Node.Run();
+        gate.SetResult();
+        Node.Run();
+        Now(sending);
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, 1), (runs, CountOf("bob")));
     }
 }
