@@ -124,13 +124,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     }
 
     /// <summary>
-    /// The handler has returned. Which of its one-way calls were sent ahead can depend on the order of parallel branches, so
-    /// those that an earlier run may have sent must not leave with the commit again.
+    /// The handler and its filters have returned. Which one-way calls were sent ahead can depend on the order of parallel
+    /// branches, so those that an earlier run may have sent must not leave with the commit again.
     /// </summary>
     public async ValueTask SendRemainingAsync()
     {
-        if (job is not ActorJob { Transaction: null, Recorded.Count: > 0 } sender) return;
-        if (sender.EarlierQueries is not null || job.Call.Awaited.Count > 0)
+        if (job is ActorJob { Transaction: null, Recorded.Count: > 0 } sender
+            && (sender.EarlierQueries is not null || job.Call.Awaited.Count > 0))
             await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
         if (Volatile.Read(ref _order) is { } order) await order.RequireAnswersAsync().ConfigureAwait(true);
     }

@@ -307,6 +307,7 @@ internal abstract class HandlerJob(
             var result = scheduler.Host.Filters.IsEmpty
                 ? await HandleAsync(instance).ConfigureAwait(true)
                 : await FilterAsync(instance).ConfigureAwait(true);
+            if (instance is not null && Calls is { } calls) await calls.SendRemainingAsync().ConfigureAwait(true);
             handled = instance is null ? new Handled(Outcomes.Done(result)) : Finish(instance, result);
         }
         catch (Exception e)
@@ -339,10 +340,8 @@ internal abstract class HandlerJob(
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
         instance.TakeInherited();
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
-        var result = await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
+        return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
             .ConfigureAwait(true);
-        if (Calls is { } calls) await calls.SendRemainingAsync().ConfigureAwait(true);
-        return result;
     }
 
     private async Task RunActivationAsync(ActorInstance instance)

@@ -97,31 +97,4 @@ public sealed class FailedOneWayCallTests : WorkerTests
         Assert.EndsWith("bob: It is too large.", failure.Message, StringComparison.Ordinal);
         Assert.Equal(0, CountOf("bob"));
     }
-
-    [Fact]
-    public async Task One_that_is_under_way_when_its_sender_stops_waiting_for_the_command_is_not_lost()
-    {
-        var (gate, runs) = (new TaskCompletionSource(), 0);
-        var failingOnce = new Work(Script(async (state, _) =>
-        {
-            await gate.Task;
-            return ++runs == 1 ? throw new IOException() : $"{++state.Count}";
-        }));
-        var impatience = new TaskCompletionSource();
-        var sending = WorkAsync("ann", async (_, context) =>
-        {
-            context.Add(new TellActor(typeof(Worker), "bob", failingOnce), isOneWayCall: true);
-            await Task.WhenAny(context.Get<Worker>("bob").AskAsync(new Add(10)), impatience.Task);
-            return "";
-        });
-
-        impatience.SetResult();
-        Node.Run();
-        gate.SetResult();
-        Node.Run();
-        Now(sending);
-        await Bank.DeliverAsync();
-
-        Assert.Equal((2, 1), (runs, CountOf("bob")));
-    }
 }

@@ -41,6 +41,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         string group = "accounts-0",
         bool decides = false,
         IServiceCollection? services = null,
+        IActorFilter? filter = null,
         bool notesAttempts = false,
         Bank[]? groups = null,
         bool isArchived = false)
@@ -63,6 +64,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Runner = _node ?? new FakeNode(() => Now, Keep),
             Calls = () => (ActorClient)Actors!,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
+            Filters = filter is null ? ActorFilters.None : new ActorFilters(() => [filter]),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
             IsArchived = isArchived,
