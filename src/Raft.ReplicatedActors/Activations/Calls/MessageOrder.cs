@@ -35,6 +35,11 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     public static bool IsNeeded(ActorJob job, string receiver) =>
         job.Sequencer.Outbox.HasMessages(job.Key, receiver) || job.Recorded is { Count: > 0 };
 
+    /// <summary>Returns the keys of the receivers of those messages that a handler has not sent ahead.</summary>
+    public static IEnumerable<string> ReceiversAfterCommit(ActorJob ended) => ended.Recorded is not { Count: > 0 } actions
+        ? []
+        : actions.Copy().Cast<WrittenAction>().Where(one => one is { Action: TellActor, IsSent: false }).Select(ReceiverOf);
+
     /// <summary>Ends when a command to an actor can be sent.</summary>
     /// <param name="receiver">The key of that actor.</param>
     public Task WaitAsync(string receiver) => WaitAsync(receiver, one => one.IsOneWayCall);
@@ -43,7 +48,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     public async Task SendAheadAsync(Predicate<Call> isChosen)
     {
         var lanes = job.Recorded!.Copy().Cast<WrittenAction>().Where(one => one.Action is TellActor)
-            .GroupBy(one => ActorKey.Of(one.Effect!.Call.Kind, one.Effect.Call.Name));
+            .GroupBy(ReceiverOf);
         foreach (var lane in lanes)
         {
             var last = lane.TakeWhile(one => one.IsOneWayCall).LastOrDefault(one => !one.IsSent && isChosen(one.Effect!.Call));
@@ -81,8 +86,9 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         {
             await previous.ConfigureAwait(true);
 
-            // The delivery may be waiting for an actor that the transaction holds.
+            // The delivery may be waiting for an actor that the transaction holds, or for its commit.
             if (job.Transaction is not null && job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
+            if (job.Transaction?.HasMessages(job.Key, receiver) == true) return;
             await AwaitOutboxAsync(receiver).ConfigureAwait(true);
             foreach (var message in earlier.Take(Array.FindLastIndex(earlier, mustLeave) + 1))
                 await SendAsync(message, receiver).ConfigureAwait(true);
@@ -95,7 +101,9 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
 
     /// <summary>Events don't count, or another actor could break a handler by subscribing.</summary>
     private static bool IsFor(WrittenAction action, string receiver) =>
-        action.Action is TellActor && ActorKey.Of(action.Effect!.Call.Kind, action.Effect.Call.Name) == receiver;
+        action.Action is TellActor && ReceiverOf(action) == receiver;
+
+    private static string ReceiverOf(WrittenAction message) => ActorKey.Of(message.Effect!.Call.Kind, message.Effect.Call.Name);
 
     /// <summary>
     /// Makes a message the next attempt of a failed call, so that its handler does not repeat what it has awaited.

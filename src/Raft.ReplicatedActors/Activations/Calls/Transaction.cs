@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -16,6 +17,7 @@ internal sealed class Transaction(ActorJob root, string key)
     public const string Ended = "The transaction has ended.";
 
     private readonly HashSet<Activation> _changed = [];
+    private volatile ImmutableHashSet<(string Sender, string Receiver)> _lanes = [];
     private int _calls;
     private int _unanswered;
     private long _bytes;
@@ -58,6 +60,9 @@ internal sealed class Transaction(ActorJob root, string key)
     /// <summary>Counts a call. Thread-safe.</summary>
     /// <returns>False if there are too many.</returns>
     public bool TryCount() => Interlocked.Increment(ref _calls) <= MaxCalls;
+
+    /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
+    public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
 
     /// <summary>
     /// Takes the command's <see cref="ActorJob.FirstLocks"/>, by calls that have no handler. On the handler's thread.
@@ -120,6 +125,7 @@ internal sealed class Transaction(ActorJob root, string key)
         job.Change.Follows = !_changed.Add(job.Activation);
         job.Activation.IsSpoiled |= job.Change.IsDeleted;
         Changes.Add(job.Change);
+        foreach (var receiver in MessageOrder.ReceiversAfterCommit(job)) _lanes = _lanes.Add((job.Key, receiver));
         if (job.ChangesTimers) TimerJobs.Add(job);
         _bytes += job.Change.CalculateSize();
         if (_bytes > Decisions.Changes.MaxBytes) _failure ??= Decisions.Changes.TooLarge(root).Message;
