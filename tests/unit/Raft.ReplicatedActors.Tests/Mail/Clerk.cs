@@ -37,6 +37,9 @@ public sealed class Desk
 
     /// <summary>Each run of a handler: the text and the second.</summary>
     public List<string> Tried { get; } = [];
+
+    /// <summary>The ids that handlers have drawn.</summary>
+    public HashSet<Guid> Ids { get; } = [];
 }
 
 public sealed class Clerk(Desk desk) : ReplicatedActor<List<string>>
@@ -76,6 +79,7 @@ public sealed class Clerk(Desk desk) : ReplicatedActor<List<string>>
 
     public async Task Handle(AskExpert ask, ActorContext context)
     {
+        desk.Ids.Add(context.NewGuid());
         if (desk.Failing.Remove("before the call")) throw new HttpRequestException("503");
         await context.Get<Clerk>("expert").TellAsync(new Note("asked"));
         if (desk.Failing.Remove("after the call")) await new TaskCompletionSource().Task;

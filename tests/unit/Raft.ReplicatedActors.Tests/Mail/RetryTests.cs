@@ -117,6 +117,7 @@ public sealed class RetryTests : ClerkTests
 
         await AtAsync(1);
 
+        Assert.Single(Desk.Ids);
         Assert.Equal(["done"], await NotesOfAsync("deputy"));
         Assert.Equal(["asked"], await NotesOfAsync("expert"));
     }
