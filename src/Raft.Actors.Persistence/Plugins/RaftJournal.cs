@@ -92,7 +92,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     }
 
     private bool Replay(Receive receive, ReplayMessages request) =>
-        _laterSnapshots.With(_groups.Loads.Take(request.PersistentActor), () => base.AroundReceive(receive, request));
+        _laterSnapshots.With(_groups.Loads.Take(request), () => base.AroundReceive(receive, request));
 
     private async Task<bool> HasMissedSnapshotAsync()
     {

@@ -15,15 +15,12 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
     private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.SnapshotStore);
     private readonly CallOrder _order = new();
-    private readonly RequestValue<IActorRef> _loader = new();
 
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (message is not LoadSnapshot) return base.AroundReceive(receive, message);
-
-        // The actor may have restarted since an earlier load.
-        _ = _groups.Loads.Take(Sender);
-        return _loader.With(Sender, () => base.AroundReceive(receive, message));
+        if (message is LoadSnapshot { PersistenceId: { } id, Criteria: { } criteria })
+            _groups.Loads.Add(Sender, CriteriaOf(id, criteria));
+        return base.AroundReceive(receive, message);
     }
 
     /// <summary>Looks again if another process replaces the snapshot while its parts are read.</summary>
@@ -37,13 +34,10 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             {
                 var stored = Snapshot.Parser.ParseFrom(row.Body);
                 var metadata = new SnapshotMetadata(persistenceId, row.Number, new DateTime(stored.Timestamp, DateTimeKind.Utc));
-                if (await group.LoadAsync(_system, stored.Payload, cancellationToken).ConfigureAwait(false) is not { } state)
-                    continue;
-                _groups.Loads.Add(_loader.Value!, request.Snapshot, row.Number);
-                return new SelectedSnapshot(metadata, state);
+                if (await group.LoadAsync(_system, stored.Payload, cancellationToken).ConfigureAwait(false) is { } state)
+                    return new SelectedSnapshot(metadata, state);
             }
 
-            _groups.Loads.Add(_loader.Value!, request.Snapshot, found: 0);
             return null!;
         });
 

@@ -79,6 +79,22 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
         Assert.EndsWith("| 3", await _actor.ReplayAsync(saved + 1));
     }
 
+    [Fact]
+    public async Task A_recovery_passes_over_an_unreadable_snapshot_only_while_the_events_before_it_are_there()
+    {
+        var load = new LoadSnapshot(_actor.Id, SnapshotSelectionCriteria.Latest, 9);
+        await _actor.WriteAsync(1, "a", "b", "c");
+        await _actor.SaveAsync(2, new Unreadable());
+        await _actor.SnapshotsAsync<LoadSnapshotFailed>(load);
+        Assert.Equal("a b c | 3", await _actor.ReplayAsync());
+        await _actor.DeleteAsync(2);
+
+        await _actor.SnapshotsAsync<LoadSnapshotFailed>(load);
+        _actor.Journal(new ReplayMessages(1, 9, 9, _actor.Id, _actor.Ref));
+
+        Assert.Contains("snapshot", (await _actor.ExpectAsync<ReplayMessagesFailure>()).Cause.Message);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -245,6 +261,11 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
     private sealed class Unserializable
     {
         public string Value => throw new InvalidOperationException($"{this} has no value.");
+    }
+
+    private sealed class Unreadable
+    {
+        public string Value { get => $"{this}"; set => throw new InvalidOperationException($"{this} takes no {value}."); }
     }
 
     private sealed class Alternating(string id) : UntypedPersistentActor
