@@ -27,6 +27,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private RepeatableCalls? _repeatable;
     private MessageOrder? _order;
     private int _open;
+    private bool _hasReturned;
     private volatile bool _isParallel;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
@@ -132,6 +133,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         if (job is ActorJob { Transaction: null, Recorded.Count: > 0 } sender
             && (sender.EarlierQueries is not null || job.Call.Awaited.Count > 0))
             await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
+
+        // A task that the handler has left behind may be creating the order now, so this needs a full fence.
+        Interlocked.Exchange(ref _hasReturned, true);
         if (Volatile.Read(ref _order) is { } order) await order.RequireAnswersAsync().ConfigureAwait(true);
     }
 
@@ -190,7 +194,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             _obstacle = "Its call waited for earlier messages to the same actor.";
             await job.PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
             RequireOpen();
-        }));
+        },
+        RequireRunning));
 
     private void Note(string? awaited, bool isBegun)
     {
@@ -297,10 +302,19 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     private void RequireOpen()
     {
-        if (!job.IsEnded) return;
+        if (job.IsEnded) throw LateCall();
+    }
+
+    private void RequireRunning()
+    {
+        if (Volatile.Read(ref _hasReturned)) throw LateCall();
+    }
+
+    private OperationCanceledException LateCall()
+    {
         var why = $"The handler of {job.Call.Type} has ended, so it can't call actors.";
         job.ReportLate(why);
-        throw new OperationCanceledException(why);
+        return new OperationCanceledException(why);
     }
 
     private Task<Outcome> JoinAsync(ActorJob caller, Transaction transaction, Call call, bool isCommand)

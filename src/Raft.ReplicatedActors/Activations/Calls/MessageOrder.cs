@@ -12,7 +12,8 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <param name="job">The handler's job.</param>
 /// <param name="send">Sends a command without this order.</param>
 /// <param name="pause">Waits.</param>
-internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<TimeSpan, Task> pause)
+/// <param name="requireRunning">Throws if the handler has returned.</param>
+internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<TimeSpan, Task> pause, Action requireRunning)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(50);
@@ -122,6 +123,19 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             await pause(time).ConfigureAwait(true);
     }
 
+    /// <summary>Takes a one-way call out of the commit. <see cref="RequireAnswersAsync"/> sees all of this or none.</summary>
+    private TaskCompletionSource? Begin(WrittenAction message)
+    {
+        lock (_lock)
+        {
+            requireRunning();
+            if (!job.Recorded!.TryMark(message, isSent: true)) return null;
+            var end = new TaskCompletionSource();
+            _underWay.Add(end.Task);
+            return end;
+        }
+    }
+
     /// <summary>A message whose handler fails stays with its sender, and the command that was to follow it fails.</summary>
     private async Task SendAsync(WrittenAction message, string receiver)
     {
@@ -130,12 +144,10 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
                 $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
                 + "what Tell sends to the same actor after the commit. Await the command first.");
         ThrowIfUnanswered();
-        if (message.IsSent || _blocked.ContainsKey(receiver) || !job.Recorded!.TryMark(message, isSent: true)) return;
+        if (message.IsSent || _blocked.ContainsKey(receiver) || Begin(message) is not { } end) return;
         var call = message.Effect!.Call.Clone();
         call.Sender = job.Key;
         call.IsRetried = job.Transaction is null;
-        var end = new TaskCompletionSource();
-        lock (_lock) _underWay.Add(end.Task);
         try
         {
             job.Catalog.Shapes.AddText(call);
@@ -152,7 +164,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
             if (!call.CallId.IsEmpty) PassOn(call, outcome, message.Effect.Call);
 
             // A second try in this run would get another id, under which the next run would not find it.
-            job.Recorded.TryMark(message, isSent: false);
+            job.Recorded!.TryMark(message, isSent: false);
             _blocked[receiver] = true;
             if (outcome.Setback != Setback.Behind) throw;
         }
