@@ -20,8 +20,8 @@ internal static class ReplayPages
             var startsLate = last == 0 && page.Rows.FirstOrDefault()?.Number != read.After + 1;
             if (startsLate && await hasMissedSnapshot().ConfigureAwait(false))
                 throw new IOException(
-                    $"Events of {read.Name} were deleted, and the snapshot that replaces them was not loaded. "
-                    + "The actor has to recover again.");
+                    $"Events of {read.Name} were deleted or rejected, and the snapshot that covers them was not loaded. "
+                    + "If it is unreadable, mend that first. The actor has to recover again.");
 
             // Rejected writes leave gaps too. But a deletion begins with the oldest event, so it has also taken the last one.
             if (last > 0 && page.Rows.FirstOrDefault()?.Number != last + 1
