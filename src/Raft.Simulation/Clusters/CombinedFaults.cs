@@ -127,6 +127,15 @@ internal sealed class CombinedFaults(SimulatedGroup group)
 
     private RecoveryChoice? Plan(SimulatedNode[] left)
     {
+        var statuses = Ask(left);
+        for (var end = World.Loop.Now + Patience; statuses.Count < left.Length && World.Loop.Now < end;) statuses = Ask(left);
+        if (!Rule.Holds(statuses.Count == left.Length))
+            Fail($"a recovery asks {left.Length} running nodes for their status", $"{statuses.Count} answer");
+        return RecoveryChoice.Of(entry: null, known: null, statuses);
+    }
+
+    private List<NodeStatus> Ask(SimulatedNode[] left)
+    {
         var statuses = new List<NodeStatus>();
         foreach (var node in left)
             node.Supervisor!.Tell(GetStatus.Instance, new Receiver(node.SupervisorEndpoint, (answer, _) =>
@@ -134,7 +143,7 @@ internal sealed class CombinedFaults(SimulatedGroup group)
                 if (answer is NodeStatus status) statuses.Add(status);
             }));
         World.RunUntil(World.Loop.Now + TimeSpan.FromSeconds(1));
-        return statuses.Count == left.Length ? RecoveryChoice.Of(entry: null, known: null, statuses) : Plan(left);
+        return statuses;
     }
 
     private void Continue(RecoveryChoice choice)
