@@ -22,7 +22,8 @@ internal sealed class TestProject
 
     /// <summary>Judges by the outcomes of a test's cases, of which a theory has several.</summary>
     public static Verdict Judge(string test, IEnumerable<string> unmutated, IEnumerable<string> mutated) =>
-        !unmutated.Contains("Passed") || unmutated.Contains("Failed") ? new(false, $"{test} does not pass without the mutant")
+        !unmutated.Contains("Passed") || unmutated.Contains("Failed")
+            ? new(false, $"{test} does not pass without the mutant; its project's mutant-0.trx in artifacts/mutants says why")
         : mutated.Contains("Failed") ? new(true, test)
         : mutated.Contains("Passed") ? new(false, $"survived {test}")
         : new(false, $"{test} did not end, or crashed the process");
