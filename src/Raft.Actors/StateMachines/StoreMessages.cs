@@ -15,8 +15,13 @@ internal sealed record OpenStore(IOrderedStore Store, StoreCommit Record);
 
 /// <summary>Asks the node whether the state after an entry may go to the store.</summary>
 /// <param name="Index">The entry.</param>
-/// <param name="Answer">Takes the cluster of the entry, or null for no, on any thread.</param>
-internal sealed record CommitWanted(LogIndex Index, Action<ClusterId?> Answer);
+/// <param name="Answer">Takes the consent, or null for no, on any thread.</param>
+internal sealed record CommitWanted(LogIndex Index, Action<CommitConsent?> Answer);
+
+/// <summary>What a commit records so that a later start can tell to which journal the store belongs.</summary>
+/// <param name="Cluster">The cluster of the entry.</param>
+/// <param name="EntryHashes">For <see cref="StoreCommit.EntryHashes"/>.</param>
+internal sealed record CommitConsent(ClusterId Cluster, IReadOnlyList<ulong> EntryHashes);
 
 /// <summary>The store has the state after an entry.</summary>
 /// <param name="Store">The store.</param>

@@ -26,9 +26,7 @@ namespace Raft.Actors.Applying;
 /// <param name="log">Its log.</param>
 internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, IStoreFolder? folder, ILoggingAdapter log)
 {
-    /// <summary>The journal keeps log times in milliseconds.</summary>
-    private static readonly TimeSpan SameTime = TimeSpan.FromMilliseconds(1);
-
+    private readonly StoreHistory _history = new();
     private readonly StoreCleanup? _cleanup = folder is null ? null : new(settings.NodeId, folder, log);
 
     /// <summary>The stores whose state the newest snapshot on disk has replaced, and which may still be open.</summary>
@@ -54,6 +52,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
 
     /// <summary>The newest entry that both a store and the journal had at the start, which shows that it is committed.</summary>
     private LogIndex _replayed;
+    private bool? _hasStoresAtStart;
     private bool _hasWritten;
     private string? _whyDiscarded;
 
@@ -112,6 +111,18 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         _turns = new StoreTurns(node.Self, node.System.Scheduler, folder.Run);
         return new StoreSetup(folder, numbers.Next() + 1, settings.StateStoreAfterBytes);
     }
+
+    /// <inheritdoc cref="StoreHistory.OnForgotten"/>
+    public void OnForgotten(LogEntry entry)
+    {
+        if (_hasStoresAtStart ??= folder?.ClosedIds.Count > 0) _history.OnForgotten(entry);
+    }
+
+    /// <inheritdoc cref="StoreHistory.Release"/>
+    public void OnRecovered() => _history.Release();
+
+    /// <summary>Whether the log has the last entry of another node's store.</summary>
+    public bool IsInLog(LogPoint entry) => _history.IsInLog(entry, state.Log);
 
     /// <summary>Opens the store that continues the journal's snapshot. A checkpoint without one means a loss.</summary>
     /// <returns>Null if there is no such store.</returns>
@@ -325,22 +336,15 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         var last = record.LastEntry();
         return last.Index < snapshot.Last.Index || (record.RestoredBytes > 0 && snapshot.IsCheckpoint)
                 ? $"it is older than the journal, which has dropped the entries up to {snapshot.Last.Index}"
-            : IsInLog(last) ? null
+            : IsInLog(record) ? null
             : last.Index > state.Log.LastIndex ? $"it is newer than the journal, which lacks its entry {last.Index}"
             : $"its entry {last.Index} is not the one in the journal, so the two are from different times or copies of the node";
     }
 
     private bool IsAhead(StoreCommit record) =>
-        record.RestoredBytes == 0 && record.LastEntry() is var last && last.Index > state.Log.Start.Index && !IsInLog(last);
+        record.RestoredBytes == 0 && record.LastEntry().Index > state.Log.Start.Index && !IsInLog(record);
 
-    /// <summary>
-    /// Within one history, the same index and term mean the same entries (Raft §5.3). A copy of a node that has gone on by itself
-    /// can reach them too, but not at the same log time. The log knows that time for the entries in its memory.
-    /// </summary>
-    private bool IsInLog(LogPoint entry) => state.Log.Contains(entry.Index, entry.Term)
-        && (entry.Index <= state.Log.InMemoryAfter.Index || HasSameTime(entry));
-
-    private bool HasSameTime(LogPoint entry) => (state.Log.PointAt(entry.Index).Time - entry.Time).Duration() < SameTime;
+    private bool IsInLog(StoreCommit record) => _history.IsInLog(record, state.Log);
 
     /// <summary>A store that was ahead is pinned, so that the proof is not sought again.</summary>
     private string? WhySuperseded(long id, StoreCommit record)
@@ -350,7 +354,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
             return null;
         var (last, log) = (record.LastEntry(), state.Log);
         var isInJournal = last.Index <= LogIndex.Max(state.CommittedOnDisk, _replayed) && last.Index >= log.InMemoryAfter.Index
-            && log.Contains(last.Index, last.Term) && HasSameTime(last);
+            && IsInLog(record);
         return record.IsCache ? "it is the cache of an earlier start"
             : isInJournal ? $"it ends with entry {last.Index}, which the node has without it"
             : null;

@@ -93,7 +93,7 @@ internal sealed partial class RaftNode
                 ReplayEntries(appended.Entries);
                 _handlers.Signed?.Keep(appended.Head);
                 _state.CommittedOnDisk = LogIndex.Max(_state.CommittedOnDisk, appended.Committed);
-                _log.Forget(_settings.LogCacheBytes, _state.CommittedOnDisk);
+                _log.Forget(_settings.LogCacheBytes, _state.CommittedOnDisk, _machine.Store.OnForgotten);
                 break;
             case LogTruncated truncated when _members.IsFormed:
                 _log.TruncateFrom(truncated.From);

@@ -60,6 +60,7 @@ internal sealed partial class RaftNode
         _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
         RestoreRecovered();
         _replay.Release();
+        _machine.Store.OnRecovered();
         if (!_members.IsFormed)
         {
             _handlers.Bootstrap.BeginNegotiation();

@@ -77,7 +77,7 @@ internal sealed class StateBorrower(
     /// </summary>
     public void Confirm(LogPoint ahead)
     {
-        if (!machine.IsLost || state.Leader is not null || !state.Log.Contains(ahead.Index, ahead.Term)) return;
+        if (!machine.IsLost || state.Leader is not null || !machine.Store.IsInLog(ahead)) return;
         var members = state.Members.History.AsOf(ahead.Index);
         var part = new InstallSnapshot(
             state.Cluster, node.Id, state.Term, ahead, Length: 0, Offset: 0, default, Part: 0, Round: 0)

@@ -28,7 +28,10 @@ internal sealed class StoreHandler(
             case CommitWanted wanted when wanted.Index > (state.RenumberedTo?.Index ?? state.CommitIndex):
                 wanted.Answer(null);
                 return true;
-            case CommitWanted wanted: journal.WhenDurable(() => wanted.Answer(state.Cluster)); return true;
+            case CommitWanted wanted:
+                var hashes = StoreHistory.HashesUpTo(wanted.Index, state.Log);
+                journal.WhenDurable(() => wanted.Answer(new CommitConsent(state.Cluster, hashes)));
+                return true;
             case StoreCommitted committed: OnCommitted(committed); return true;
             case StoreLacksRoom lack: machine.Quota.StoreLacksRoom = lack.IsSo; return true;
             case StoreRoomMeasured room: OnRoomMeasured(room.SpareBytes); return true;

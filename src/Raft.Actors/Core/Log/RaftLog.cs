@@ -151,7 +151,8 @@ internal sealed class RaftLog
     /// </summary>
     /// <param name="maxBytes">Encoded size of the entries to keep in memory.</param>
     /// <param name="last">The last entry that may be removed; it is on disk.</param>
-    public void Forget(long maxBytes, LogIndex last)
+    /// <param name="removed">Learns of each such entry.</param>
+    public void Forget(long maxBytes, LogIndex last, Action<LogEntry>? removed = null)
     {
         if (BytesInMemory <= maxBytes + (maxBytes / 4)) return;
         var (bytes, index) = (BytesInMemory, InMemoryAfter.Index);
@@ -159,6 +160,7 @@ internal sealed class RaftLog
         {
             index = index.Next();
             bytes -= this[index].EncodedBytes;
+            removed?.Invoke(this[index]);
         }
 
         if (index > InMemoryAfter.Index) Forget(index);

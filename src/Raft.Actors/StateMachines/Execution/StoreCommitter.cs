@@ -207,16 +207,17 @@ internal sealed class StoreCommitter
         _tailPause = _turns.Schedule(TailPause, EndPause);
         _removalsTimer?.Cancel();
         (_removalsTimer, _isWanted, _machine.Tables.HasRemovals) = (null, false, false);
-        if (_arriving is not null) Write(commit, _arriving);
-        else _node.Tell(new CommitWanted(_last.Index, cluster => _turns.Post(() => Write(commit, cluster))));
+        if (_arriving is { } cluster) Write(commit, new CommitConsent(cluster, EntryHashes: []));
+        else _node.Tell(new CommitWanted(_last.Index, consent => _turns.Post(() => Write(commit, consent))));
     }
 
-    private void Write(PendingCommit commit, ClusterId? cluster)
+    private void Write(PendingCommit commit, CommitConsent? consent)
     {
         if (_commit != commit) return;
         var (store, upkeep, _) = _open!.Value;
         var reclaimed = upkeep.Reclaimed;
-        (_isRefused, commit.Record.Cluster) = (cluster is null, cluster?.Value ?? "");
+        (_isRefused, commit.Record.Cluster) = (consent is null, consent?.Cluster.Value ?? "");
+        commit.Record.EntryHashes.Add(consent?.EntryHashes ?? []);
         commit.Record.IsCache = _isCache;
         if (_isRefused) End(commit, isStored: false);
         else _turns.Run(() => commit.WriteTo(store, reclaimed), failure => OnWritten(commit, reclaimed, failure));

@@ -166,8 +166,10 @@ public sealed class StateStoreTests : IDisposable
         await using (await InProcessNode.StartAsync(settings)) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.Soak)]
-    public async Task A_store_does_not_continue_the_journal_of_a_copy_that_has_gone_on_by_itself()
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(1)]
+    [InlineData(600_000)]
+    public async Task A_store_does_not_continue_the_journal_of_a_copy_that_has_gone_on_by_itself(int valueBytes)
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
         var copy = new Dictionary<string, string>(Alone("auto")) { ["RAFT_DATA"] = _data.File("copy") };
@@ -176,7 +178,9 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
         await using (await InProcessNode.StartAsync(copy))
         {
-            for (var key = 0; key < 3 * Keys; key++) await CommandLine.WhenServedAsync("kv", "put", "k0", "copy", "--node", Url);
+            // Large values push the entry with which the store ends out of the log's memory.
+            var value = new string('c', valueBytes);
+            for (var put = 0; put < 5 * Keys; put++) await CommandLine.WhenServedAsync("kv", "put", "k0", value, "--node", Url);
         }
 
         MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("own")).FullName);

@@ -76,8 +76,9 @@ public sealed class StoreCommitterTests : PatientTestKit
         TestActor.Tell("mark");
         var wanted = ExpectMsg<CommitWanted>();
         ExpectMsg("mark");
-        wanted.Answer(new ClusterId("c"));
-        Assert.Equal(index, ExpectMsg<StoreCommitted>().Record.Index);
+        wanted.Answer(new CommitConsent(new ClusterId("c"), EntryHashes: [7]));
+        var record = ExpectMsg<StoreCommitted>().Record;
+        Assert.Equal((index, 7UL), (record.Index, record.EntryHashes.Single()));
     }
 
     /// <summary>Applies an entry for each number, which adds a row of that size.</summary>

@@ -16,12 +16,12 @@ public sealed class StoreCommitTests : RaftScenario
         Node(term: 2);
         N2.Appends(term: 2, previous: (0, 0), [Entry(1, 2), Entry(2, 2)], commit: 1);
         N2.ExpectsAccepted(match: 2);
-        var answers = new List<(long Index, bool IsAllowed)>();
+        var answers = new List<(long Index, int? Hashes)>();
 
         foreach (var index in (long[])[1, 2])
-            Tell(new CommitWanted(new LogIndex(index), cluster => answers.Add((index, cluster is not null))), ActorRefs.Nobody);
+            Tell(new CommitWanted(new LogIndex(index), yes => answers.Add((index, yes?.EntryHashes.Count))), ActorRefs.Nobody);
         Settle();
 
-        Assert.Equal([(1, true), (2, false)], answers.Order());
+        Assert.Equal([(1, 1), (2, null)], answers.Order());
     }
 }
