@@ -128,10 +128,14 @@ internal static class RecoverText
         if (node.StoreAhead is not { } store) return node.HasLostState ? "It has lost its state." : null;
         var continuation = "A recovery continues from its state store, which ends with entry "
             + $"{Readable.Number(store.Index.Value)} of term {Readable.Number(store.Term.Value)}";
+        const string Loss = "LOSES the writes that only the log has, even acknowledged ones. To keep those instead, first move "
+            + "'state-stores' away, and put back the folder that belongs to this journal, if it had one.";
+
+        // A log that ends before the store can't show whether the store has its entries.
         return store.Index > node.LastLogIndex && store.Term >= node.LastLogTerm
-            ? $"Its journal is an old copy. {continuation}."
-            : $"Its journal and its state store have different histories. {continuation}, and LOSES the writes that only the "
-                + "log has, even acknowledged ones. If the store that belongs to this journal still exists, put it back instead.";
+            ? $"Its journal is an old copy, unless the store comes from another copy of the node. {continuation}. With the store "
+                + $"of another copy it {Loss}"
+            : $"Its journal and its state store have different histories. {continuation}, and {Loss}";
     }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);

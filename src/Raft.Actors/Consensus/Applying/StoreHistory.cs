@@ -8,7 +8,7 @@ namespace Raft.Actors.Applying;
 
 /// <summary>
 /// Tells whether a state store comes from the entries of a log. Within one history, the same index and term mean the same entries
-/// (Raft §5.3). But a copy of a node that has gone on by itself can reach them too, and with similar work even the same log time.
+/// (Raft §5.3). But a copy of a node that has gone on by itself can reach them too, and with similar work the same log time.
 /// So a commit also has the hashes of its last entries. Pure.
 /// </summary>
 internal sealed class StoreHistory

@@ -73,8 +73,9 @@ internal sealed partial class RaftNode
         Ownership.RequireFirstMembers();
         if (_settings.JournalLoss is { } loss) _handlers.Readmission.Seek(loss);
         else if (IsBehindItsStore) _handlers.Readmission.Seek(
-            $"it lacks entry {_machine.Store.Ahead?.Last.Index ?? CommitIndex} of a state store");
+            $"it lacks or contradicts entry {_machine.Store.Ahead?.Last.Index ?? CommitIndex} of a state store");
         else if (_handlers.Readmission.IsReplaced) _handlers.Readmission.Seek("the log names a newer journal of this node");
+        else _handlers.Readmission.WarnIfStillWaiting();
         if (_state.DueRecovery is null) StartFollowing();
         else BeginNewCluster();
         _journal.Flush();

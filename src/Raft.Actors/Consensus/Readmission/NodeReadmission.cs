@@ -34,6 +34,16 @@ internal sealed class NodeReadmission(
         journal.Append(new ReadmissionSought(state.Formed(), state.Members.Self));
     }
 
+    /// <summary>The reason may be gone, and then nothing else says why the node does not serve.</summary>
+    public void WarnIfStillWaiting()
+    {
+        if (!state.Members.AwaitsReadmission || state.DueRecovery is not null || node.Settings.OnlyReports) return;
+        node.Logger.Warning(
+            "{Node} still waits for readmission, because an earlier start could not rely on its journal. If no leader can be "
+            + "elected without it, see docs/operate/lost-majority.md.",
+            node.Id);
+    }
+
     public void CheckOwnIncarnation()
     {
         if (IsReplaced) ForgetAndFollow("the log names a newer journal of this node");

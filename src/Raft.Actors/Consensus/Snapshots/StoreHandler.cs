@@ -61,14 +61,15 @@ internal sealed class StoreHandler(
                 $"{machine.Store.Loss}, so it can't continue the cluster. Withdraw the recovery, by deleting the file "
                 + "'recovery' in its data folder or by removing the option. Keep its other files, and start it together with "
                 + "the nodes that are left, so that it gets a state (docs/operate/lost-majority.md).");
-        if (state.Members.Current.All.All(member => member.Node == node.Id) && machine.Store.Ahead is null)
+        var isSole = state.Members.Current.All.All(member => member.Node == node.Id);
+        if (isSole && machine.Store.Ahead is null)
             throw new NodeHaltedException(
                 $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "
                 + "docs/operate/state-store.md.");
-        node.Logger.Warning(
-            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once another node has sent it a "
-            + "snapshot.",
-            node.Id, machine.Store.Loss);
+        var outlook = isSole
+            ? "It is the only member, so it needs a journal and a store that belong together (docs/operate/state-store.md)."
+            : "It follows and votes, and serves again once another node has sent it a snapshot.";
+        node.Logger.Warning("{Node} has lost its state: {Reason}. {Outlook}", node.Id, machine.Store.Loss, outlook);
     }
 
     /// <summary>

@@ -9,7 +9,10 @@ internal static class SnapshotRule
         facts.Nodes.Select(node => node.Status).OfType<NodeStatus>().Where(status => status.SnapshotProblem is not null).Select(
             status => new Topic("snapshots").About(status.NodeId).Warning(
                 status.SnapshotProblem!,
-                status.HasLostState
+                status is { HasLostState: true, StoreAhead: not null }
+                    ? "Its journal and its state store don't belong together. If no other node sends it a state, put back the "
+                        + "right files: see docs/operate/state-store.md."
+                    : status.HasLostState
                     ? "Another node sends it. Restart no other node until then, and check the disk if the store was damaged."
                     : $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for "
                         + "details."));

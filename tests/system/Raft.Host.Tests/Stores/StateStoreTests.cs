@@ -168,7 +168,7 @@ public sealed class StateStoreTests : IDisposable
 
     [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData(1)]
-    [InlineData(600_000)]
+    [InlineData(250_000)]
     public async Task A_store_does_not_continue_the_journal_of_a_copy_that_has_gone_on_by_itself(int valueBytes)
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
@@ -180,7 +180,7 @@ public sealed class StateStoreTests : IDisposable
         {
             // Large values push the entry with which the store ends out of the log's memory.
             var value = new string('c', valueBytes);
-            for (var put = 0; put < 5 * Keys; put++) await CommandLine.WhenServedAsync("kv", "put", "k0", value, "--node", Url);
+            for (var put = 0; put < 10 * Keys; put++) await CommandLine.WhenServedAsync("kv", "put", "k0", value, "--node", Url);
         }
 
         MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("own")).FullName);
@@ -190,15 +190,17 @@ public sealed class StateStoreTests : IDisposable
         await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
     }
 
-    [Fact, Trait(Lane.Name, Lane.Soak)]
-    public async Task A_start_with_the_store_of_a_copy_leaves_no_trace_and_a_recovery_names_what_it_would_lose()
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(1)]
+    [InlineData(3 * Keys)]
+    public async Task A_start_with_the_store_of_a_copy_leaves_no_trace_and_a_recovery_names_what_it_would_lose(int writes)
     {
         await using (await StartAloneAsync("auto")) await FillAsync(Url, Url);
         var copy = new Dictionary<string, string>(Alone("auto")) { ["RAFT_DATA"] = _data.File("copy") };
         CopyFolder(_data.File("n1"), _data.File("copy"));
         await using (await InProcessNode.StartAsync(copy))
         {
-            await CommandLine.WhenServedAsync("kv", "put", "other", "copy", "--node", Url);
+            for (var put = 0; put < writes; put++) await CommandLine.WhenServedAsync("kv", "put", "other", "copy", "--node", Url);
             await FillAsync(Url, Url);
         }
 
@@ -212,7 +214,13 @@ public sealed class StateStoreTests : IDisposable
         Directory.Move(own, _data.File("own"));
         Directory.Move(foreign, own);
         var plan = await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1")], Alone("auto"));
-        await using (await StartAloneAsync("auto")) await CommandLine.WhenServedAsync("status", "--node", Url);
+        await using (await StartAloneAsync("auto"))
+        {
+            await CommandLine.WhenServedAsync("status", "--node", Url);
+            var doctor = await CommandLine.RunAsync([], ["doctor", "--node", Url]);
+            Assert.Contains("don't belong together", doctor.Output, StringComparison.Ordinal);
+        }
+
         Directory.Move(own, foreign);
         Directory.Move(_data.File("own"), own);
 

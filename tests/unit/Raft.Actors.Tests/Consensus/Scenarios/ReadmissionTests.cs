@@ -159,6 +159,7 @@ public sealed class ReadmissionTests : RaftScenario
         CrashAndRestart();
 
         Assert.True(Status().AwaitsReadmission);
+        Assert.Single(Warnings(), warning => warning.Contains("still waits for readmission", StringComparison.Ordinal));
     }
 
     [Fact]
