@@ -36,7 +36,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private readonly HashSet<long> _used = [];
 
     /// <summary>
-    /// The stores that the journal names and that have outrun it. No new store may replace them.
+    /// The stores that the journal names, but that have outrun it or that a recovery passes over. No new store may replace them.
     /// </summary>
     private readonly HashSet<long> _spared = [];
     private StoreTurns? _turns;
@@ -52,6 +52,10 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
 
     /// <summary>The newest entry that both a store and the journal had at the start, which shows that it is committed.</summary>
     private LogIndex _replayed;
+    private (long Id, LogPoint Last)? _ahead;
+
+    /// <summary>A store that is ahead of the log, although the node has another state that fits the log.</summary>
+    private (long Id, LogPoint Last)? _setAside;
     private bool? _hasStoresAtStart;
     private bool _hasWritten;
     private string? _whyDiscarded;
@@ -66,7 +70,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     public long Arriving { get; private set; }
 
     /// <summary>A store of this cluster with entries that the journal lacks. A recovery continues from there.</summary>
-    public (long Id, LogPoint Last)? Ahead { get; private set; }
+    public (long Id, LogPoint Last)? Ahead => _ahead ?? (_setAside is { Last: var last } && HasLost(last) ? _setAside : null);
 
     /// <summary>
     /// Whether even the store that the journal names is ahead of it, which proves the journal to be an old copy.
@@ -164,8 +168,14 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
         {
             if (_cleanup!.RecordOf(id) is not { RestoredBytes: 0 } record || record.Cluster != state.Cluster.Value) continue;
 
-            // A journal whose own store fits it is not an old copy. And a sole voter has gone on without a store that is pinned.
-            if (_current is not null && IsAhead(record)) continue;
+            // If the journal's own store fits it, another one does not prove it to be an old copy.
+            if (_current is not null && IsAhead(record))
+            {
+                if (!(_setAside?.Last.Index >= record.LastEntry().Index)) _setAside = (id, record.LastEntry());
+                continue;
+            }
+
+            // A sole voter has gone on without a store that is pinned.
             if (folder!.IsPinned(id) && Loss is null && !state.Members.AwaitsReadmission && !state.Members.OtherVoters.Any())
                 continue;
             if (!NoteIfAhead(id, record) && !folder.IsPinned(id)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
@@ -175,12 +185,14 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     /// <summary>Opens <see cref="Ahead"/> in place of the state that the journal has.</summary>
     public OpenStore OpenAhead()
     {
+        // Nothing proves that the two stores have one history, so the one that fits the journal is kept.
+        if (_current is { Id: var fitting } && _used.Remove(fitting)) _spared.Add(fitting);
         Close();
         try
         {
             _current = folder!.Open(Ahead!.Value.Id) ?? throw new DamagedStoreException("it is missing");
             _used.Add(_current.Id);
-            (Loss, Ahead) = (null, null);
+            (Loss, _ahead, _setAside) = (null, null, null);
             return new OpenStore(_current, CommitRows.RecordIn(_current)!);
         }
         catch (IOException e)
@@ -255,7 +267,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     public void OnInstalled(StoreCommitted? arrived)
     {
         (_current, Loss, CommitBytes, SpareBytes) = (null, null, 0, StoreRoom.Plenty);
-        (HasLeftState, Ahead, Arriving) = (false, null, 0);
+        (HasLeftState, _setAside, _ahead, Arriving) = (false, _ahead ?? _setAside, null, 0);
         if (arrived is not null) OnCommitted(arrived);
     }
 
@@ -325,9 +337,15 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     private bool NoteIfAhead(long id, StoreCommit record)
     {
         var (last, isAhead) = (record.LastEntry(), IsAhead(record));
-        if (isAhead && !(Ahead?.Last.Index >= last.Index)) Ahead = (id, last);
+        if (isAhead && !(_ahead?.Last.Index >= last.Index)) _ahead = (id, last);
         return isAhead;
     }
+
+    /// <summary>
+    /// Whether the journal has lost data and still ends before an entry. Another voter may have lent it an older state.
+    /// </summary>
+    private bool HasLost(LogPoint entry) => state.Members.AwaitsReadmission && state.Members.OtherVoters.Any()
+        && entry.Index > state.Log.LastIndex && entry.Term >= state.Log.LastTerm;
 
     private string? ProblemOf(StoreCommit record, StoredSnapshot snapshot)
     {

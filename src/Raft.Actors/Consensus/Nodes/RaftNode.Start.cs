@@ -187,8 +187,8 @@ internal sealed partial class RaftNode
     {
         Become(OnlyReporting);
         if (!_members.IsFormed || _machine.Store.Folder is null) return;
-        _machine.Store.FindAhead();
         if (_replay.Snapshot is { } snapshot) _machine.Store.Open(snapshot);
+        _machine.Store.FindAhead();
         _machine.Store.Close();
     }
 

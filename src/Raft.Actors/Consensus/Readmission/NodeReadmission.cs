@@ -37,7 +37,7 @@ internal sealed class NodeReadmission(
     /// <summary>The reason may be gone, and then nothing else says why the node does not serve.</summary>
     public void WarnIfStillWaiting()
     {
-        if (!state.Members.AwaitsReadmission || state.DueRecovery is not null || node.Settings.OnlyReports) return;
+        if (!state.Members.AwaitsReadmission || state.DueRecovery is not null) return;
         node.Logger.Warning(
             "{Node} still waits for readmission, because an earlier start could not rely on its journal. If no leader can be "
             + "elected without it, see docs/operate/lost-majority.md.",

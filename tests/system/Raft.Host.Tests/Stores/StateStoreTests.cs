@@ -256,6 +256,31 @@ public sealed class StateStoreTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_recovery_continues_from_the_newer_store_although_a_lagging_node_has_refilled_the_old_journal()
+    {
+        await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
+        await FillAsync(cluster.Url(0), [.. cluster.Urls]);
+        await cluster.KillAsync(0);
+        CopyFolder(_data.File("n1"), _data.File("old"));
+        await FillAsync(cluster.Url(2), cluster.Url(2));
+        await cluster.KillAsync(2);
+        await cluster.StartAsync(0);
+        await CommandLine.WhenServedAsync("kv", "put", "late", "write", "--node", cluster.Url(0));
+        await FillAsync(cluster.Url(0), cluster.Url(0));
+        await cluster.KillAsync(0, 1);
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("lost")).FullName);
+        MoveFiles(_data.File("old"), _data.File("n1"));
+
+        await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(2));
+        await CommandLine.WhenServedAsync("kv", "get", "k0", "--consistency", "stale", "--node", cluster.Url(0));
+        await cluster.KillAsync(0, 2);
+        await CommandLine.ExpectAsync(0, ["recover", "--data", _data.File("n1"), "--members", "n1", "--yes"], Alone("auto"));
+
+        await using (await StartAloneAsync("auto"))
+            Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", Url)).TrimEnd());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task The_node_that_is_left_recovers_its_store_and_the_entries_after_it()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
