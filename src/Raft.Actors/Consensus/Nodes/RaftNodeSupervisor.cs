@@ -126,10 +126,12 @@ internal sealed class RaftNodeSupervisor(
 
     private static bool IsFrequent(object message) => message is AppendEntries or RequestReadIndex or Propose or ClientQuery;
 
+    /// <summary>A node that stays down is about to stop, and would drop the message.</summary>
     private void PassOn(object message)
     {
         if (node is null && vacant is not null) vacant(message, Sender, Self);
-        else if (_running is not null) _running.Tell(message, IsFrequent(message) ? _links.Direct(Sender) : Sender);
+        else if (_running is not null && _downReason is null)
+            _running.Tell(message, IsFrequent(message) ? _links.Direct(Sender) : Sender);
         else UnavailableNode.Answer(message, Sender, Self, settings.NodeId, WhyDown, _haltReason is not null);
     }
 
