@@ -73,7 +73,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
     public (long Id, LogPoint Last)? Ahead => _ahead ?? (_setAside is { Last: var last } && HasLost(last) ? _setAside : null);
 
     /// <summary>
-    /// Whether even the store that the journal names is ahead of it, which proves the journal to be an old copy.
+    /// Whether a store that is ahead proves the journal to be an old copy: the journal names it, or once had its entries.
     /// </summary>
     public bool HasOutrunJournal { get; private set; }
 
@@ -178,7 +178,12 @@ internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, ISto
             // A sole voter has gone on without a store that is pinned.
             if (folder!.IsPinned(id) && Loss is null && !state.Members.AwaitsReadmission && !state.Members.OtherVoters.Any())
                 continue;
-            if (!NoteIfAhead(id, record) && !folder.IsPinned(id)) _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
+            var isAhead = NoteIfAhead(id, record);
+            if (folder.IsPinned(id)) continue;
+
+            // A snapshot that had just arrived has no hashes: a commit takes them from the node's own log.
+            if (isAhead) HasOutrunJournal |= record.EntryHashes.Count > 0;
+            else _replayed = LogIndex.Max(_replayed, record.LastEntry().Index);
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Whether a store shows that the journal is an old copy. A store that it does not name may also be a snapshot that had just
+    /// Whether a store shows that the journal is an old copy. A store without further proof may also be a snapshot that had just
     /// arrived, so that proves it only for a sole voter. Other voters notice the loss by themselves. A sole member without a
     /// state can't serve anyway, and records nothing: the store may be the wrong one, and nobody could readmit the node.
     /// </summary>

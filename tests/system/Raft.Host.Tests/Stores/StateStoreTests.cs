@@ -281,6 +281,26 @@ public sealed class StateStoreTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_voter_whose_journal_is_from_before_its_first_store_knows_by_itself_that_it_has_lost_data()
+    {
+        await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
+        await CommandLine.WhenServedAsync("kv", "put", "early", "write", "--node", cluster.Url(0));
+        await CommandLine.WhenServedAsync("kv", "get", "early", "--consistency", "follower", "--node", cluster.Url(0));
+        await cluster.KillAsync(0);
+        CopyFolder(_data.File("n1"), _data.File("old"));
+        await cluster.StartAsync(0);
+        await FillAsync(cluster.Url(0), cluster.Url(0));
+        await cluster.KillAsync(0, 1, 2);
+        MoveFiles(_data.File("n1"), Directory.CreateDirectory(_data.File("lost")).FullName);
+        MoveFiles(_data.File("old"), _data.File("n1"));
+
+        await cluster.StartAsync(0);
+
+        var status = await CommandLine.WhenServedAsync("status", "--json", "--node", cluster.Url(0));
+        Assert.Matches("\"awaitsReadmission\": ?true", status);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task The_node_that_is_left_recovers_its_store_and_the_entries_after_it()
     {
         await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
