@@ -41,7 +41,6 @@ internal sealed class ServiceMembership(string name, RaftDiscoveryOptions option
         var processes = new DiscoveredProcesses(Load(system), new Lookup(name, options.PortName), self, LogOf(system));
         if (KnownOf(system)?.Members is { } known)
             system.ActorOf(ActorProps.Create(() => new KnownMembersWriter(known)), "raft-known-members");
-        system.ActorOf(ActorProps.Create(() => new DepartedMembers(processes)), "raft-departed-members");
         var joining = new JoiningOptions { Seeds = [], Discovered = processes, Names = KnownOf(system)?.Names };
         _ = StopAtEndAsync(system, AkkaMembership.Join(system, joining));
     }

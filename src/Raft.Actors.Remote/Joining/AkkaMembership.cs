@@ -18,6 +18,9 @@ internal static class AkkaMembership
         system.WhenTerminated.ContinueWith(_ => ended.TrySetResult(new Ending(WhyItEnded(system), [])), TaskScheduler.Default);
         system.ActorOf(Props.Create(() => new Joiner(options, ended)), Joiner.Name);
         ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new MembershipReporter(options)), "membership");
+
+        // Lighthouses and gateways need it too: they are the only members while all nodes wait to join.
+        system.ActorOf(Props.Create(() => new DepartedMembers(options.Discovered)), "raft-departed-members");
         return ended.Task;
     }
 

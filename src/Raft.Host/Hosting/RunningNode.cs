@@ -79,7 +79,6 @@ internal sealed class RunningNode : IRunningSystem
     private static JoiningOptions Joining(NodeHost node, KnownNames names, RestartInfo former)
     {
         node.System.ActorOf(Props.Create(() => new KnownMembersWriter(node.KnownMembers)), "known-members");
-        node.System.ActorOf(Props.Create(() => new DepartedMembers(null)), "departed-members");
         return new JoiningOptions
         {
             Seeds = node.Options.Seeds,
