@@ -10,13 +10,16 @@ internal sealed class RocksEngine
     /// Indexes and filters are in the cache, in parts, so a store's memory does not depend on its size; nor does the work to open
     /// it. Small upper levels keep overwritten rows a small part of a store of a few hundred megabytes. Without the endless
     /// delay, RocksDB would write each adopted file again, only to erase its sequence number. The format of the files is
-    /// named, so that a newer RocksDB writes none that the previous release can't read.
+    /// named, so that a newer RocksDB writes none that the previous release can't read. A commit has a file for each table,
+    /// so RocksDB's default of four files would start a merge after every commit. Merges keep the tables apart too, because every
+    /// appended row would overlap with a file that goes on into the next table.
     /// </summary>
     private const string Settings = """
         compression=kLZ4Compression; max_open_files=256; max_file_opening_threads=1; skip_stats_update_on_db_open=true;
         max_bytes_for_level_base=64M; target_file_size_base=32M; max_compaction_bytes=256M; compaction_readahead_size=1M;
         allow_fallocate=false; max_manifest_file_size=8M; info_log_level=WARN_LEVEL; keep_log_file_num=2; max_log_file_size=1M;
         stats_dump_period_sec=0; stats_persist_period_sec=0; bottommost_file_compaction_delay=4000000000;
+        level0_file_num_compaction_trigger=16; sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory; length=1};
         block_based_table_factory={
           format_version=7; checksum=kXXH3; block_size=8K; filter_policy=bloomfilter:10; index_type=kTwoLevelIndexSearch;
           partition_filters=true; cache_index_and_filter_blocks=true}

@@ -57,6 +57,18 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         Assert.InRange(RowFiles.Sum(file => new FileInfo(file).Length), 200_000, 250_000);
     }
 
+    [Fact]
+    public void A_merge_leaves_each_table_in_a_file_of_its_own()
+    {
+        using var store = Folder.Create(1);
+        store.Commit([new([1, 0], [1]), new([2, 0], [1]), new([3, 0], [1])]);
+        store.Commit([new([1, 0], [2]), new([2, 1], [2]), new([3, 0], [2])]);
+
+        store.Reclaim();
+
+        Assert.Equal(3, RowFiles.Length);
+    }
+
     [SmallDiskFact]
     public void A_commit_to_a_full_disk_makes_no_change_and_succeeds_when_there_is_room()
     {
