@@ -192,6 +192,9 @@ internal static unsafe partial class Native
     [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_size")]
     public static partial nuint LiveFileSize(nint files, int number);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_deletions")]
+    public static partial ulong LiveFileDeletions(nint files, int number);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_smallestkey")]
     public static partial byte* LiveFileFirstKey(nint files, int number, out nuint length);
 

@@ -50,7 +50,7 @@ internal sealed class RocksStore : IOrderedStore
 
     public long ScratchBytes => Math.Max(0, RocksFolder.SizeOf(_path) - Bytes);
 
-    public bool IsFragmented => Use(0, static (store, _) => RowFiles.Of(store._db).SmallRuns().Any());
+    public bool IsFragmented => Use(0, static (store, _) => RowFiles.Of(store._db).DueMerges().Any());
 
     public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
 
@@ -68,7 +68,7 @@ internal sealed class RocksStore : IOrderedStore
     });
 
     public void Defragment() =>
-        Use(0, static (store, _) => RowFiles.Of(store._db).SmallRuns().All(run => store.Merge(run.First, run.Last)));
+        Use(0, static (store, _) => RowFiles.Of(store._db).DueMerges().All(run => store.Merge(run.First, run.Last)));
 
     public void MarkDamaged(string why) => _mark.Write(why);
 

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Raft.Actors.RocksDb;
 
 /// <summary>A file with rows of a database.</summary>
-internal sealed record RowFile(string Name, int Level, long Bytes, byte[] FirstKey, byte[] LastKey);
+internal sealed record RowFile(string Name, int Level, long Bytes, long Deletions, byte[] FirstKey, byte[] LastKey);
 
 /// <summary>The files of a database at one moment, by level and then by key.</summary>
 internal sealed class RowFiles(IReadOnlyList<RowFile> files)
@@ -12,6 +12,9 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
 
     /// <summary>So many small neighbours are merged. Fewer would write the same rows again too often.</summary>
     private const int SmallFiles = 16;
+
+    /// <summary>A scan takes about a millisecond to pass over so many deleted rows.</summary>
+    private const int ManyDeletions = 10_000;
 
     /// <summary>A merge of one file with those below it writes about this much, if the file was cut for that.</summary>
     private const long StepBytes = 128 << 20;
@@ -31,6 +34,7 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
                     Marshal.PtrToStringUTF8(Native.LiveFileName(listed, i))!,
                     Native.LiveFileLevel(listed, i),
                     (long)Native.LiveFileSize(listed, i),
+                    (long)Native.LiveFileDeletions(listed, i),
                     RocksReads.Copy(Native.LiveFileFirstKey(listed, i, out var first), first),
                     RocksReads.Copy(Native.LiveFileLastKey(listed, i, out var last), last));
             return new RowFiles([.. found.OrderBy(file => file.Level).ThenBy(file => file.FirstKey, ByBytes)]);
@@ -41,11 +45,26 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
         }
     }
 
+    /// <summary>Returns the keys of some files that RocksDB would merge late or never.</summary>
+    public IEnumerable<(byte[] First, byte[] Last)> DueMerges() => SmallRuns().Concat(DenseDeletions().Take(1));
+
+    /// <summary>
+    /// Returns the keys of each new file with many deletions in a small part of the store. Each scan passes over them until they
+    /// are merged, as at the front of a queue.
+    /// </summary>
+    private IEnumerable<(byte[] First, byte[] Last)> DenseDeletions() => files
+        .Where(file => file is { Level: 0, Deletions: >= ManyDeletions } && BytesOverlapping(file) <= StepBytes)
+        .Select(file => (file.FirstKey, file.LastKey));
+
+    private long BytesOverlapping(RowFile file) => files
+        .Where(other => ByBytes.Compare(other.FirstKey, file.LastKey) <= 0 && ByBytes.Compare(other.LastKey, file.FirstKey) >= 0)
+        .Sum(other => other.Bytes);
+
     /// <summary>
     /// Returns the keys of each long run of small files of one table. RocksDB merges only files that overlap, and appended rows
     /// overlap with nothing.
     /// </summary>
-    public IEnumerable<(byte[] First, byte[] Last)> SmallRuns()
+    private IEnumerable<(byte[] First, byte[] Last)> SmallRuns()
     {
         for (int first = 0, end; first < files.Count; first = Math.Max(end, first + 1))
         {

@@ -18,7 +18,7 @@ internal interface IOrderedStore : IStoreReader, IDisposable
     /// <summary>The size of its other files, such as those that a merge is writing. That space comes back by itself.</summary>
     long ScratchBytes { get; }
 
-    /// <summary>Whether small commits have left many small files.</summary>
+    /// <summary>Whether commits have left many small files, or many deletions that slow scans down.</summary>
     bool IsFragmented { get; }
 
     /// <summary>Opens a view that later commits don't change. It ends with the store at the latest.</summary>
@@ -37,7 +37,7 @@ internal interface IOrderedStore : IStoreReader, IDisposable
     /// </summary>
     void Reclaim();
 
-    /// <summary>Merges small files.</summary>
+    /// <summary>Merges files that make the store <see cref="IsFragmented"/>.</summary>
     void Defragment();
 
     /// <summary>Keeps the store from being opened again. A store does that by itself when it finds damage.</summary>

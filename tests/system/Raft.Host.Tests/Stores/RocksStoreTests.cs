@@ -69,6 +69,32 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         Assert.Equal(3, RowFiles.Length);
     }
 
+    [Theory]
+    [InlineData(9_999, 2)]
+    [InlineData(10_000, 1)]
+    public void Many_deletions_are_merged_without_waiting_for_further_commits(int deletions, int filesLeft)
+    {
+        using var store = StoreWithQueue();
+        store.Commit(Queue(deletions, value: null));
+        Assert.Equal(filesLeft == 1, store.IsFragmented);
+
+        store.Defragment();
+
+        Assert.Equal((false, filesLeft, 10_010 - deletions), (store.IsFragmented, RowFiles.Length, Read(store, All).Count));
+    }
+
+    [Fact]
+    public void Deletions_of_rows_that_a_view_still_reads_are_not_merged_again_and_again()
+    {
+        using var store = StoreWithQueue();
+        using var view = store.OpenView();
+        store.Commit(Queue(10_000, value: null));
+
+        store.Defragment();
+
+        Assert.Equal((false, 10, 10_010), (store.IsFragmented, Read(store, All).Count, Read(view, All).Count));
+    }
+
     [SmallDiskFact]
     public void A_commit_to_a_full_disk_makes_no_change_and_succeeds_when_there_is_room()
     {
@@ -84,6 +110,16 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         store.Commit(RandomRows(100, 100));
         Assert.Equal(200, Read(store, All).Count);
     }
+
+    private IOrderedStore StoreWithQueue()
+    {
+        var store = Folder.Create(1);
+        store.Commit(Queue(10_010, value: [1]));
+        return store;
+    }
+
+    private static IEnumerable<StoreChange> Queue(int rows, byte[]? value) =>
+        Enumerable.Range(0, rows).Select(number => new StoreChange(KeyOf($"{number:D6}"), value));
 
     private static RocksFolder FolderAt(string path) => new(new StorePlace(Path.Combine(path, "stores"), 0), () => Process);
 
