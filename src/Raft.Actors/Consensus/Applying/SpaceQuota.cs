@@ -39,8 +39,8 @@ internal sealed class SpaceQuota(RaftSettings settings)
 
     /// <summary>What is short and what to do, as sentences; null if there is space.</summary>
     public string? Alarm => IsDiskFull
-        ? $"The disk of {settings.NodeId} is full. Delete unused items through the API, enlarge the disk, or free up space "
-            + $"outside the data folder.{UnusedStores}"
+        ? $"The disk of {settings.NodeId} is full. Enlarge it, or free up space outside the data folder. Unless other files "
+            + $"have filled it, you can also delete unused items through the API.{UnusedStores}"
         : IsExceeded
             ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or "
                 + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.")

@@ -63,7 +63,7 @@ internal static class DiskRule
             severity,
             $"{node.NodeId} has {Readable.Bytes(disk.FreeBytes)} of {Readable.Bytes(disk.TotalBytes)} free at {disk.Folder}; "
             + $"its journal takes {Readable.Bytes(disk.JournalBytes)}.",
-            "Delete unused items through the API, free up space outside the data folder, or enlarge the disk. A node "
-                + "whose disk is full accepts only deletions.");
+            "Free up space outside the data folder, or enlarge the disk. Unless other files have filled it, you can also delete "
+                + "unused items through the API. A node whose disk is full accepts only deletions.");
     }
 }
