@@ -20,6 +20,7 @@ internal sealed class RocksStore : IOrderedStore
     private readonly NativeUse _use = new();
     private readonly ConcurrentDictionary<View, bool> _views = [];
     private long _commits;
+    private long _defragmentedAt = -1;
 
     /// <exception cref="IOException">The database can't be opened.</exception>
     public RocksStore(RocksEngine engine, string path, long id, bool isNew)
@@ -50,7 +51,7 @@ internal sealed class RocksStore : IOrderedStore
 
     public long ScratchBytes => Math.Max(0, RocksFolder.SizeOf(_path) - Bytes);
 
-    public bool IsFragmented => Use(0, static (store, _) => RowFiles.Of(store._db).DueMerges().Any());
+    public bool IsFragmented => Use(0, static (store, _) => store.DueMerges().Any());
 
     public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
 
@@ -67,8 +68,12 @@ internal sealed class RocksStore : IOrderedStore
         return store.Merge(first: null, last: null);
     });
 
-    public void Defragment() =>
-        Use(0, static (store, _) => RowFiles.Of(store._db).DueMerges().All(run => store.Merge(run.First, run.Last)));
+    public void Defragment() => Use(Volatile.Read(ref _commits), static (store, commits) =>
+    {
+        var due = store.DueMerges();
+        Volatile.Write(ref store._defragmentedAt, commits);
+        return due.All(run => store.Merge(run.First, run.Last));
+    });
 
     public void MarkDamaged(string why) => _mark.Write(why);
 
@@ -78,6 +83,14 @@ internal sealed class RocksStore : IOrderedStore
         Native.Close(_db);
         Closed?.Invoke();
     });
+
+    /// <summary>A merge keeps the deletions that a view needs, so deletions get one attempt for each commit.</summary>
+    private IEnumerable<(byte[] First, byte[] Last)> DueMerges()
+    {
+        var files = RowFiles.Of(_db);
+        var hasNewCommits = Volatile.Read(ref _defragmentedAt) < Volatile.Read(ref _commits);
+        return files.SmallRuns().Concat(hasNewCommits ? files.DenseDeletions() : []);
+    }
 
     /// <summary>Rewrites the files with some keys. RocksDB's C call drops its status, so the files have to show it.</summary>
     private bool Merge(byte[]? first, byte[]? last)

@@ -45,26 +45,19 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
         }
     }
 
-    /// <summary>Returns the keys of some files that RocksDB would merge late or never.</summary>
-    public IEnumerable<(byte[] First, byte[] Last)> DueMerges() => SmallRuns().Concat(DenseDeletions().Take(1));
-
     /// <summary>
-    /// Returns the keys of each new file with many deletions in a small part of the store. Each scan passes over them until they
-    /// are merged, as at the front of a queue.
+    /// Returns the keys of each file above the last level with many deletions in a small part of the store. Each scan passes
+    /// over them until they are merged, as at the front of a queue.
     /// </summary>
-    private IEnumerable<(byte[] First, byte[] Last)> DenseDeletions() => files
-        .Where(file => file is { Level: 0, Deletions: >= ManyDeletions } && BytesOverlapping(file) <= StepBytes)
+    public IEnumerable<(byte[] First, byte[] Last)> DenseDeletions() => files
+        .Where(file => file.Deletions >= ManyDeletions && file.Level < files[^1].Level && BytesOverlapping(file) <= StepBytes)
         .Select(file => (file.FirstKey, file.LastKey));
-
-    private long BytesOverlapping(RowFile file) => files
-        .Where(other => ByBytes.Compare(other.FirstKey, file.LastKey) <= 0 && ByBytes.Compare(other.LastKey, file.FirstKey) >= 0)
-        .Sum(other => other.Bytes);
 
     /// <summary>
     /// Returns the keys of each long run of small files of one table. RocksDB merges only files that overlap, and appended rows
     /// overlap with nothing.
     /// </summary>
-    private IEnumerable<(byte[] First, byte[] Last)> SmallRuns()
+    public IEnumerable<(byte[] First, byte[] Last)> SmallRuns()
     {
         for (int first = 0, end; first < files.Count; first = Math.Max(end, first + 1))
         {
@@ -96,4 +89,8 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
     /// <summary>Returns the first of some keys, which are in order, that is above another; null if there is none.</summary>
     public static byte[]? After(byte[] key, byte[][] keys) =>
         keys.ElementAtOrDefault(Array.BinarySearch(keys, key, ByBytes) is var at && at >= 0 ? at + 1 : ~at);
+
+    private long BytesOverlapping(RowFile file) => files
+        .Where(other => ByBytes.Compare(other.FirstKey, file.LastKey) <= 0 && ByBytes.Compare(other.LastKey, file.FirstKey) >= 0)
+        .Sum(other => other.Bytes);
 }

@@ -95,6 +95,23 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         Assert.Equal((false, 10, 10_010), (store.IsFragmented, Read(store, All).Count, Read(view, All).Count));
     }
 
+    [Theory]
+    [InlineData(0, 100, true)]
+    [InlineData(5, 100, true)]
+    [InlineData(6, 100, false)]
+    [InlineData(5, 200, false)]
+    public void Deletions_are_dense_above_the_last_level_if_they_overlap_with_little(int level, long megabytes, bool isDense)
+    {
+        var files = new RowFiles(
+        [
+            new("deletions", level, Bytes: 1, Deletions: 10_000, [1, 2], [1, 3]),
+            new("below", Level: 6, megabytes << 20, Deletions: 0, [1, 0], [1, 4]),
+            new("beside", Level: 6, 1000 << 20, Deletions: 0, [1, 5], [1, 9]),
+        ]);
+
+        Assert.Equal(isDense, files.DenseDeletions().Any());
+    }
+
     [SmallDiskFact]
     public void A_commit_to_a_full_disk_makes_no_change_and_succeeds_when_there_is_room()
     {
