@@ -168,6 +168,26 @@ internal static unsafe partial class Native
     [LibraryImport(Library, EntryPoint = "rocksdb_compact_range_opt")]
     public static partial void CompactRangeOpt(nint db, nint options, byte[]? from, nuint fromLength, byte[]? to, nuint toLength);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_compactoptions_set_allow_write_stall")]
+    public static partial void CompactOptionsSetAllowWriteStall(nint options, byte isOn);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_options_set_disable_auto_compactions")]
+    public static partial void OptionsSetDisableAutoCompactions(nint options, int isOn);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_set_options", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void SetOptions(nint db, int count, string[] names, string[] values, ref nint error);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compaction_options_create")]
+    public static partial nint CompactionOptionsCreate();
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compact_files", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void CompactFiles(
+        nint db, nint options, string[] names, nuint count, int level, int path, ref nint created, ref nuint createdCount,
+        nint job, ref nint error);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compact_files_output_file_names_destroy")]
+    public static partial void FileNamesDestroy(nint names, nuint count);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_wait_for_compact_options_create")]
     public static partial nint WaitOptionsCreate();
 

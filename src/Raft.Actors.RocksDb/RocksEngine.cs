@@ -40,14 +40,21 @@ internal sealed class RocksEngine
         Native.TableOptionsDestroy(table);
         Native.OptionsDestroy(basis);
         Native.OptionsSetCreateIfMissing(Creating = Native.OptionsCreateCopy(Options), 1);
+        Native.OptionsSetDisableAutoCompactions(Holding = Native.OptionsCreateCopy(Options), 1);
         Native.IngestOptionsSetMoveFiles(Linking, 1);
         Native.CompactOptionsSetBottommostLevelCompaction(Compacting, RewritesLastLevel);
+
+        // Otherwise a merge waits until RocksDB's own ones have left fewer than 20 new files, which on a full disk they never do.
+        Native.CompactOptionsSetAllowWriteStall(Compacting, 1);
     }
 
     public nint Options { get; }
 
     /// <summary>The options of a store that does not exist yet.</summary>
     public nint Creating { get; }
+
+    /// <summary>The options of a store in which RocksDB begins no merge by itself.</summary>
+    public nint Holding { get; }
 
     public nint Reading { get; } = Native.ReadOptionsCreate();
 
@@ -62,6 +69,9 @@ internal sealed class RocksEngine
     public nint Waiting { get; } = Native.WaitOptionsCreate();
 
     public nint Compacting { get; } = Native.CompactOptionsCreate();
+
+    /// <summary>The options of a merge of some named files.</summary>
+    public nint Joining { get; } = Native.CompactionOptionsCreate();
 
     /// <summary>Throws the error of a call, if it has one. The C interface gives only its text.</summary>
     public static void Check(nint error)

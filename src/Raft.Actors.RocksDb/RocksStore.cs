@@ -17,6 +17,7 @@ internal sealed class RocksStore : IOrderedStore
     private readonly string _path;
     private readonly DamageMark _mark;
     private readonly nint _db;
+    private readonly MergeHold _hold;
     private readonly NativeUse _use = new();
     private readonly ConcurrentDictionary<View, bool> _views = [];
     private long _commits;
@@ -31,8 +32,10 @@ internal sealed class RocksStore : IOrderedStore
             _mark.RequireNone();
             IncomingFiles.DeleteIn(path);
             nint error = 0;
-            _db = Native.Open(isNew ? engine.Creating : engine.Options, path, ref error);
+            var holdsMerges = !isNew && MergeHold.IsNeeded(RocksFolder.SizeOf(path), FreeBytes);
+            _db = Native.Open(isNew ? engine.Creating : holdsMerges ? engine.Holding : engine.Options, path, ref error);
             RocksEngine.Check(error);
+            _hold = new MergeHold(engine, _db, holdsMerges);
         }
         catch (IOException e) when (_mark.DamageBehind(e) is { } damage)
         {
@@ -53,6 +56,8 @@ internal sealed class RocksStore : IOrderedStore
 
     public bool IsFragmented => Use(0, static (store, _) => store.DueMerges().Any());
 
+    private long FreeBytes => new DriveInfo(_path).AvailableFreeSpace;
+
     public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
 
     public StorePage Scan(StoreScan scan) => Use(scan, static (store, scan) => RocksReads.Scan(store._db, snapshot: 0, scan));
@@ -64,7 +69,10 @@ internal sealed class RocksStore : IOrderedStore
     public void Reclaim() => Use(0, static (store, _) =>
     {
         // A merge that began under a commit's view keeps the deleted rows, and its new files would be taken for clean ones.
-        while (!store._use.IsClosed && store.Count("num-running-compactions") > 0) store._use.Pause(MergeWait);
+        // One that fails counts as running while RocksDB repeats it, which on a full disk never ends.
+        var errors = store.Count("background-errors");
+        while (!store._use.IsClosed && store.Count("num-running-compactions") > 0 && store.Count("background-errors") == errors)
+            store._use.Pause(MergeWait);
         return store.Merge(first: null, last: null);
     });
 
@@ -110,9 +118,10 @@ internal sealed class RocksStore : IOrderedStore
 
     private bool Ingest(IEnumerable<StoreChange> changes)
     {
-        while (!_use.IsClosed && Count("num-files-at-level0") > MaxUnmergedFiles && Count("background-errors") == 0)
-            _use.Pause(MergeWait);
-        var isTight = Bytes > DiskBudget.MaxMergeBytes && new DriveInfo(_path).AvailableFreeSpace < Bytes;
+        _hold.Update(Bytes, FreeBytes);
+        bool CanMerge() => !_use.IsClosed && !_hold.IsOn && Count("background-errors") == 0;
+        while (Count("num-files-at-level0") > MaxUnmergedFiles && CanMerge()) _use.Pause(MergeWait);
+        var isTight = Bytes > DiskBudget.MaxMergeBytes && FreeBytes < Bytes;
         using var files = new IncomingFiles(_engine, _path, isTight ? RowFiles.Of(_db).Steps() : []);
         foreach (var change in changes)
         {

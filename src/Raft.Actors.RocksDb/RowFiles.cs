@@ -70,6 +70,15 @@ internal sealed class RowFiles(IReadOnlyList<RowFile> files)
         }
     }
 
+    /// <summary>Returns the names of the newest small files of level 0, up to a total size; none if they are few.</summary>
+    public string[] NewestSmall(long maxBytes)
+    {
+        string[] names = [.. files.Where(file => file.Level == 0)
+            .OrderByDescending(file => file.Name.Length).ThenByDescending(file => file.Name, StringComparer.Ordinal)
+            .TakeWhile(file => file.Bytes < SmallBytes && (maxBytes -= file.Bytes) >= 0).Select(file => file.Name)];
+        return names.Length >= SmallFiles ? names : [];
+    }
+
     /// <summary>
     /// Returns the keys, in order, at which new files should end so that they can be merged in steps. A file of scattered
     /// deletions overlaps with the whole store, and its merge would need room for all remaining rows.

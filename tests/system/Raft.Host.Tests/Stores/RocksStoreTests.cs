@@ -7,6 +7,9 @@ namespace Raft.Host.Tests.Stores;
 /// <summary>The contract on RocksDB, and what only real files can show.</summary>
 public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
 {
+    /// <summary>A commit has a file for each table, and so many new files start a merge.</summary>
+    private const int Tables = 24;
+
     private static readonly ProcessStores Process = new(bytes: 1 << 20);
 
     private readonly TempFolder _folder = new(isInMemory: true);
@@ -127,6 +130,81 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         store.Commit(RandomRows(100, 100));
         Assert.Equal(200, Read(store, All).Count);
     }
+
+    [SmallDiskFact]
+    public void Reclaiming_fails_instead_of_waiting_for_a_merge_that_has_met_a_full_disk()
+    {
+        using var disk = new SmallDisk(megabytes: 16);
+        using var store = FolderAt(disk.Path).Create(1);
+        store.Commit(InManyTables(RandomRows(0, 200)));
+        IEnumerable<StoreChange> DeletionsWhileTheDiskFillsUp()
+        {
+            disk.Fill(leaving: 240 << 10);
+            foreach (var deletion in InManyTables(Deletions(0, 20))) yield return deletion;
+        }
+
+        store.Commit(DeletionsWhileTheDiskFillsUp());
+
+        // The first call may come before RocksDB has begun a merge of its own.
+        Assert.ThrowsAny<IOException>(store.Reclaim);
+        Assert.ThrowsAny<IOException>(store.Reclaim);
+    }
+
+    [SmallDiskFact]
+    public void A_tight_disk_needs_room_only_for_the_remaining_rows_and_gets_few_files_meanwhile()
+    {
+        using var disk = new SmallDisk(megabytes: 8);
+        using var store = StoreWithRoomForHalf(disk);
+        for (var row = 200; row < 2000; row += 30) store.Commit(Deletions(row, 30));
+        Assert.InRange(RowFilesOn(disk), 1, 20);
+
+        store.Reclaim();
+
+        Assert.Equal(200, Read(store, All).Count);
+        Assert.InRange(store.Bytes, 200_000, 250_000);
+    }
+
+    [SmallDiskFact]
+    public void A_store_that_is_opened_on_a_tight_disk_holds_merges_before_its_first_commit()
+    {
+        using var disk = new SmallDisk(megabytes: 8);
+        StoreWithRoomForHalf(disk).Dispose();
+
+        using var store = FolderAt(disk.Path).Open(1);
+
+        // No result shows it reliably, because RocksDB's choice of files decides whether its merge would fit.
+        var options = Directory.GetFiles(disk.Path, "OPTIONS-*", SearchOption.AllDirectories).Max(StringComparer.Ordinal)!;
+        Assert.Contains("disable_auto_compactions=true", File.ReadAllText(options), StringComparison.Ordinal);
+    }
+
+    [SmallDiskFact]
+    public void New_files_are_merged_again_when_a_tight_disk_has_room()
+    {
+        using var disk = new SmallDisk(megabytes: 16);
+        using var store = StoreWithRoomForHalf(disk);
+        store.Commit(RandomRows(0, 1));
+        disk.Free();
+
+        for (var commit = 0; commit < 100; commit++) store.Commit(RandomRows(0, 1));
+
+        Assert.InRange(RowFilesOn(disk), 1, 100);
+    }
+
+    private static IOrderedStore StoreWithRoomForHalf(SmallDisk disk)
+    {
+        var store = FolderAt(disk.Path).Create(1);
+        store.Commit(RandomRows(0, 2000));
+        disk.Fill(leaving: 1 << 20);
+        return store;
+    }
+
+    private static int RowFilesOn(SmallDisk disk) => Directory.GetFiles(disk.Path, "*.sst", SearchOption.AllDirectories).Length;
+
+    private static IEnumerable<StoreChange> InManyTables(IEnumerable<StoreChange> rows) =>
+        Enumerable.Range(1, Tables).SelectMany(table => rows.Select(row => row with { Key = [(byte)table, .. row.Key] }));
+
+    private static IEnumerable<StoreChange> Deletions(int first, int count) =>
+        RandomRows(first, count).Select(row => row with { Value = null });
 
     private IOrderedStore StoreWithQueue()
     {
