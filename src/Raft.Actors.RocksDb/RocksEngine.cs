@@ -79,6 +79,8 @@ internal sealed class RocksEngine
         if (error == 0) return;
         var text = Marshal.PtrToStringUTF8(error)!.ReplaceLineEndings(" ");
         Native.Free(error);
+        if (text.StartsWith("Compaction too large", StringComparison.Ordinal))
+            throw new IOException("RocksDB refuses to merge files, because the disk was full during an earlier merge");
         var isDamage = text.StartsWith("Corruption", StringComparison.Ordinal)
             || text.Contains("No such file", StringComparison.Ordinal)
             || text.Contains("does not exist", StringComparison.Ordinal);
