@@ -22,6 +22,7 @@ internal sealed class DiskProbe(string folder, JournalFile journal, SqliteMonito
         var found = new DiskDiagnostics(folder, 0, 0, 0, "", [], Problem: null);
         try
         {
+            using var read = monitor.Reads.Begin();
             var drive = new DriveInfo(folder);
             found = found with { FreeBytes = drive.AvailableFreeSpace, TotalBytes = drive.TotalSize };
             found = found with { JournalBytes = journal.DatabaseBytes + journal.LogBytes };
@@ -30,7 +31,7 @@ internal sealed class DiskProbe(string folder, JournalFile journal, SqliteMonito
             found = found with { JournalMode = journal.Mode() };
             return found with { SyncMicroseconds = Sync(Path.Combine(folder, FileName)) };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException or ObjectDisposedException)
         {
             return found with { Problem = $"can't write to {folder}: {e.Message}" };
         }

@@ -9,8 +9,9 @@ namespace Raft.Actors.Sqlite;
 /// older entries in many small steps while it writes. Akka.Persistence.Sql would build a stream and a query for each step.
 /// </summary>
 /// <param name="file">The journal.</param>
+/// <param name="reads">Ends the reads when the journal closes.</param>
 /// <param name="system">The system whose serializers are used.</param>
-internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
+internal sealed class EventReader(JournalFile file, JournalReads reads, ExtendedActorSystem system)
 {
     /// <summary>Reads on another thread, so that writes go on.</summary>
     public void Read(ReplayMessages request) => Task.Run(() => request.PersistentActor.Tell(Answer(request), ActorRefs.NoSender));
@@ -34,6 +35,7 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
     /// <exception cref="SqliteException">The journal can't be read.</exception>
     public long HighestSequenceNr(string persistenceId)
     {
+        using var read = reads.Begin();
         using var connection = file.OpenForReading();
         using var command = JournalFile.Command(
             connection, "SELECT MAX(sequence_number) FROM journal WHERE persistence_id = $1", persistenceId);
@@ -52,6 +54,7 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
     public long? Read(
         string persistenceId, long from, long to, long max, Action<IPersistentRepresentation> then, long maxBytes = long.MaxValue)
     {
+        using var read = reads.Begin();
         using var connection = file.OpenForReading();
         const string Events = """
             SELECT sequence_number, message, identifier, manifest, writer_uuid FROM journal
@@ -62,6 +65,8 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
+            reads.RequireOpen();
+
             // Event adapters get the manifest.
             var (number, bytes, manifest) = (rows.GetInt64(0), rows.GetFieldValue<byte[]>(1), rows.GetString(3));
             var payload = system.Serialization.Deserialize(bytes, rows.GetInt32(2), manifest);

@@ -164,6 +164,13 @@ internal sealed class JournalFile(string path)
     /// <exception cref="SqliteException">The journal can't be read.</exception>
     public SqliteConnection OpenForReading() => Connect(ConnectionString);
 
+    /// <summary>Closes the connections of the pool; those in use close when they are returned.</summary>
+    public void ClearPool()
+    {
+        using var connection = new SqliteConnection(ConnectionString);
+        SqliteConnection.ClearPool(connection);
+    }
+
     /// <summary>
     /// Makes everything durable that can be read from the journal. After SIGKILL or a failed sync, SQLite reads from its
     /// write-ahead log what may be only in the memory of the operating system, and a power failure would lose it.

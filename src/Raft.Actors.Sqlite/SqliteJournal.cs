@@ -43,7 +43,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         _reached = new ReachedMark(File.Folder);
         var system = (ExtendedActorSystem)Context.System;
         _writes = new GatheredWrites(Self, system, journalConfig);
-        _reader = new EventReader(File, system);
+        _reader = new EventReader(File, Opened.Reads, system);
         _recovery = new PacedRecovery(_reader);
     }
 

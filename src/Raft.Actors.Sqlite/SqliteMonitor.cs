@@ -65,6 +65,9 @@ internal sealed class SqliteMonitor : INodeJournal
     /// <summary>What the journal says about its disk.</summary>
     public JournalHealth Health { get; }
 
+    /// <summary>The reads on other threads, which end before the journal closes.</summary>
+    public JournalReads Reads { get; } = new();
+
     /// <summary>Damage that was found while the node runs, as a clause; null for none.</summary>
     public string? Damage => _scrub.Damage;
 
@@ -106,6 +109,9 @@ internal sealed class SqliteMonitor : INodeJournal
             if (Missing(file, marks, wasThere || marks.Exist) is { } missing) losses.RecordForAll(missing);
             else if (WriteAheadLog.FindDamage(file.LogPath) is { } damage) throw new JournalDamagedException(damage);
             connection = file.Open();
+            // The pool outlives a journal, and its connections would go on reading a file that this one has replaced. They close
+            // only now, because SQLite deletes the write-ahead log with the last connection.
+            file.ClearPool();
             JournalOrder.Require(connection);
             if (ReachedMark.Short(JournalFile.EventCount(connection), marks.Reached) is { } loss) losses.RecordForAll(loss);
             if (new JournalMove(file.Folder).MayHaveMovedAfter(JournalFile.LastEventAt(connection)))
@@ -181,6 +187,7 @@ internal sealed class SqliteMonitor : INodeJournal
     {
         _isEnding = true;
         _timer.Dispose();
+        Reads.Close();
         lock (_once)
         {
             if (_isOver) return;
@@ -191,7 +198,7 @@ internal sealed class SqliteMonitor : INodeJournal
             else KeptOpen.Add(_connection);
             _marks.Dispose();
         }
-        SqliteConnection.ClearPool(new SqliteConnection(_file.ConnectionString));
+        _file.ClearPool();
     }
 
     /// <returns>Whether a node has written since the last look.</returns>

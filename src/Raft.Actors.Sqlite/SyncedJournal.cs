@@ -126,6 +126,7 @@ internal class SyncedJournal : SqlWriteJournal
         Opened.Health.RequireNoFailedSync();
         try
         {
+            using var read = Opened.Reads.Begin();
             File.Sync();
         }
         catch (Exception e) when (SqliteErrors.IsFailedSync(e))
