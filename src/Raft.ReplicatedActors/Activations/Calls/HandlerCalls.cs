@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Clients.Searching;
@@ -167,7 +166,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
                 await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
             return job is ActorJob { Transaction: { } transaction } caller
-                ? transaction.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
+                ? await transaction.CallAsync(caller, call, key, isCommand, cancellationToken).ConfigureAwait(true)
                 : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
         }
         catch (Exception e) when (job.IsEnded && !cancellationToken.IsCancellationRequested)
@@ -315,20 +314,6 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var why = $"The handler of {job.Call.Type} has ended, so it can't call actors.";
         job.ReportLate(why);
         return new OperationCanceledException(why);
-    }
-
-    private Task<Outcome> JoinAsync(ActorJob caller, Transaction transaction, Call call, bool isCommand)
-    {
-        var affinity = job.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
-        if (affinity != transaction.Key)
-            throw Refusal(
-                $"A transaction of the affinity key '{transaction.Key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "
-                + (affinity is null ? "has none" : $"has the key '{affinity}'")
-                + ": use Tell, which is sent after the commit.");
-        if (!transaction.TryCount())
-            throw Refusal($"A transaction can make at most {Transaction.MaxCalls} calls.");
-        if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
-        return caller.JoinAsync(call, isCommand);
     }
 
     /// <summary>A query is sent although its answer is known: returning at once would reorder parallel branches.</summary>

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -26,8 +28,6 @@ internal sealed class Transaction(ActorJob root, string key)
     private string? _failure;
 
     public ActorJob Root => root;
-
-    public string Key => key;
 
     public bool IsOver { get; private set; }
 
@@ -57,10 +57,6 @@ internal sealed class Transaction(ActorJob root, string key)
     /// <summary>The calls that have started or stopped timers; none if the transaction has failed.</summary>
     public List<ActorJob> TimerJobs { get; } = [];
 
-    /// <summary>Counts a call. Thread-safe.</summary>
-    /// <returns>False if there are too many.</returns>
-    public bool TryCount() => Interlocked.Increment(ref _calls) <= MaxCalls;
-
     /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
     public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
 
@@ -83,11 +79,16 @@ internal sealed class Transaction(ActorJob root, string key)
         Held.Add(activation);
     }
 
+    /// <summary>
+    /// Queues a call by the age of its transaction. In the order of arrival, the winner of a deadlock would wait behind all that
+    /// have not begun, and meet each of them in the same deadlock.
+    /// </summary>
     public void OnCalled(ActorJob call)
     {
         _unanswered++;
         Waiting.Add(call);
-        (call.Activation.Joining ??= []).Add(call);
+        var queue = call.Activation.Joining ??= [];
+        queue.Insert(queue.FindLastIndex(other => other.Transaction!.Root.Number <= root.Number) + 1, call);
     }
 
     /// <summary>A call starts, or never will.</summary>
@@ -98,10 +99,31 @@ internal sealed class Transaction(ActorJob root, string key)
         return call;
     }
 
-    /// <summary>A handler must not take a deadlock for a refusal or a failure of its callee. Thread-safe.</summary>
-    public ReadOnlyMemory<byte> ResultOf(Outcome answer) => Yields
-        ? throw new OperationCanceledException("The transaction gives way to another one, and runs again.")
-        : Outcomes.ResultOf(answer);
+    /// <summary>Makes a call of one of its handlers, and returns the result. On that handler's thread.</summary>
+    public async Task<ReadOnlyMemory<byte>> CallAsync(
+        ActorJob caller, Call call, IdempotencyKey? idempotencyKey, bool isCommand, CancellationToken stop)
+    {
+        Accept(caller, call, isCommand && idempotencyKey is not null);
+        stop.ThrowIfCancellationRequested();
+        if (caller.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
+        Outcome answer;
+        try
+        {
+            answer = await caller.JoinAsync(call, isCommand).WaitAsync(stop).ConfigureAwait(true);
+        }
+        catch (OperationCanceledException)
+        {
+            // The call goes on, so a handler that catches this can't know what it would commit.
+            var why = $"{caller.Key} stopped waiting for {call.Type}, so the transaction has no effect.";
+            caller.Scheduler.Turns.Post(() => _failure ??= why);
+            throw;
+        }
+
+        // A handler must not take a deadlock for a refusal or a failure of its callee.
+        return Yields
+            ? throw new OperationCanceledException("The transaction gives way to another one, and runs again.")
+            : Outcomes.ResultOf(answer);
+    }
 
     /// <summary>Takes the change of a call.</summary>
     /// <returns>The answer for its caller.</returns>
@@ -158,4 +180,21 @@ internal sealed class Transaction(ActorJob root, string key)
 
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";
+
+    private void Accept(ActorJob caller, Call call, bool hasIdempotencyKey)
+    {
+        // A group remembers one key for each entry, and that is the key of the transaction's own command.
+        if (hasIdempotencyKey)
+            throw new ActorDefinitionException(
+                $"{call.Type} is called within a transaction, and can't have an idempotency key: give the key to the call that "
+                + "begins the transaction, or let the receiver store the ids that it has handled.");
+        var affinity = caller.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
+        if (affinity != key)
+            throw Outcomes.CallRefused(
+                $"A transaction of the affinity key '{key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "
+                + (affinity is null ? "has none" : $"has the key '{affinity}'")
+                + ": use Tell, which is sent after the commit.").ToException();
+        if (Interlocked.Increment(ref _calls) > MaxCalls)
+            throw Outcomes.CallRefused($"A transaction can make at most {MaxCalls} calls.").ToException();
+    }
 }

@@ -99,6 +99,35 @@ public sealed class TransactionLockTests : WorkerTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_burst_that_locks_a_few_actors_in_any_order_needs_only_a_few_runs_of_each(int shared)
+    {
+        const int Burst = 100;
+        var (random, runs) = (new Random(1), 0);
+        Task<string> Begin(int number)
+        {
+            int[] actors = [.. Enumerable.Range(0, shared)];
+            random.Shuffle(actors);
+            return Get($"k/order {number}").AskAsync(new WorkTogether(Script(async (_, context) =>
+            {
+                runs++;
+                foreach (var actor in actors) await AddAsync(context, $"{actor}");
+                await Gate.Task;
+                return "";
+            })));
+        }
+
+        Task<string>[] all = [.. Enumerable.Range(0, Burst).Select(Begin)];
+        OpenGate();
+
+        Assert.All(all, one => Now(one));
+        Assert.All(Enumerable.Range(0, shared), actor => Assert.Equal(Burst, CountOf($"k/{actor}")));
+        Assert.InRange(runs, Burst, 2 * shared * Burst);
+    }
+
+    [Theory]
     [InlineData("c", false)]
     [InlineData("c", true)]
     [InlineData("a", false)]

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -80,6 +81,67 @@ public sealed class TransactionTests : WorkerTests
         "A transaction of the affinity key 'bank' can't call Worker/shop/cat, which has the key 'shop': use Tell, which is sent "
         + "after the commit.",
         Thrown<ActorRefusedException>(TogetherAsync("bank/ann", (_, context) => MoveAsync(context, "shop/cat"))));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_call_with_an_idempotency_key_fails_instead_of_ignoring_the_key(bool isOfCallee)
+    {
+        var paying = Script(async (state, context) =>
+        {
+            state.Count--;
+            return $"{await context.Get<Worker>("bank/bob").AskAsync(new Add(1), new IdempotencyKey("payment"))}";
+        });
+
+        var call = isOfCallee
+            ? TogetherAsync("bank/teller", (_, context) => context.Get<Worker>("bank/ann").AskAsync(new Work(paying)))
+            : Get("bank/ann").AskAsync(new WorkTogether(paying));
+
+        Assert.Contains("can't have an idempotency key", Thrown<ActorFailedException>(call), StringComparison.Ordinal);
+        Assert.Equal((10, 10), Counts);
+    }
+
+    [Fact]
+    public void A_call_whose_token_is_already_cancelled_is_not_sent()
+    {
+        var call = TogetherAsync("bank/ann", async (state, context) =>
+        {
+            state.Count--;
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(
+                () => context.Get<Worker>("bank/bob").AskAsync(new Add(1), key: null, new CancellationToken(canceled: true)));
+            return "done";
+        });
+
+        Assert.Equal(("done", (9, 10)), (Now(call), Counts));
+    }
+
+    [Fact]
+    public void A_token_stops_the_wait_for_a_call_and_the_transaction_has_no_effect_even_if_that_call_ends_in_time()
+    {
+        using var patience = new CancellationTokenSource();
+        var (slow, hasStopped) = (new Work(Script((state, _) => AddLateAsync(state))), false);
+        async Task<string> AddLateAsync(WorkerState state)
+        {
+            await Gate.Task;
+            return $"{++state.Count}";
+        }
+
+        var call = TogetherAsync("bank/ann", async (_, context) =>
+        {
+            var bob = context.Get<Worker>("bank/bob");
+            hasStopped = await Record.ExceptionAsync(() => bob.AskAsync(slow, key: null, patience.Token))
+                is OperationCanceledException;
+            return await MoveAsync(context, "bank/bob");
+        });
+        patience.Cancel();
+        Node.Run();
+        Assert.True(hasStopped);
+
+        OpenGate();
+
+        Assert.Contains("has no effect", Thrown<ActorFailedException>(call), StringComparison.Ordinal);
+        Assert.Equal((10, 10), Counts);
+    }
 
     [Fact]
     public void Transactions_in_opposite_directions_do_not_deadlock_and_other_commands_wait_for_them()
