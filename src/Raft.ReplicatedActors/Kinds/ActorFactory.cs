@@ -59,9 +59,11 @@ internal sealed class ActorFactory
     /// Whether a field or a scoped service of an object refers to its state. A singleton does not count: other threads use it, so
     /// what it was given must not change any more.
     /// </summary>
-    public bool RefersToState(ReplicatedActor actor, IServiceProvider? services) => Aliases.Exist(
-        _holders ??= [.. ActorFields.Holders(_actor, Parameters.Select(one => one.ParameterType).Except(OwnServices(services)))],
-        actor);
+    public bool RefersToState(ReplicatedActor actor, IServiceProvider? services) => Aliases.Exist(Holders(services), actor);
+
+    /// <summary>Whether an object has a field or scoped service in which a handler can leave something for the next.</summary>
+    public bool CanRemember(IServiceProvider? services) => NotStored.Length > 0 || Holders(services).Length > 0;
+
     /// <summary>Creates an actor. This runs its constructor, which may throw anything.</summary>
     public ActorInstance Create(IServiceProvider? services)
     {
@@ -101,6 +103,9 @@ internal sealed class ActorFactory
     }
 
     private IEnumerable<ParameterInfo> Parameters => _actor.GetConstructors().SelectMany(one => one.GetParameters());
+
+    private FieldInfo[] Holders(IServiceProvider? services) =>
+        _holders ??= [.. ActorFields.Holders(_actor, Parameters.Select(one => one.ParameterType).Except(OwnServices(services)))];
 
     private Type[] OwnServices(IServiceProvider? services) => _ownServices ??= _injecting is null ? [] : Compare(services!);
 

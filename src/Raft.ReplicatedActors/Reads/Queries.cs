@@ -171,7 +171,9 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         protected override void Load(ActorInstance instance, ActorRecord stored)
         {
             var (actor, state) = (instance.Actor, stored.State);
-            if (Kind.Factory.LikelyAliases.Length > 0) instance.FilledFrom = state;
+
+            // Commands have another object, so they can't clear what a query has cached in this one.
+            if (Kind.Factory.CanRemember(Host.Services)) instance.FilledFrom = state;
             if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && RuntimeHelpers.Equals(value, actor.CurrentState))
                 return;
             base.Load(instance, stored);
@@ -182,8 +184,6 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         protected override void End(Handled handled, ActorInstance? instance)
         {
             (Outcome, Kept) = (handled.Outcome, instance);
-            if (instance is { FilledFrom: null } && Kind.Factory.RefersToState(instance.Actor, Host.Services))
-                instance.FilledFrom = Before?.State;
             Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
     }
