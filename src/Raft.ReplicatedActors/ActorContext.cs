@@ -357,6 +357,9 @@ internal interface IHandlerScope
     /// <summary>Whether a client is one of this handler's actors, so that its calls are the handler's.</summary>
     bool Owns(IActorClient client);
 
+    /// <summary>A call that counts as the handler's is made through a client that it owns.</summary>
+    void OnCallThrough(IActorClient client);
+
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();
 

@@ -253,6 +253,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = catalog.CallOf(kind, name, message, key);
         var calls = OfHandler ?? this;
+        if (calls != this) RunningHandler.Current!.OnCallThrough(this);
         return Filters.IsEmpty
             ? calls.CallAsync(call.InRequest(), key, consistency, cancellationToken)
             : calls.CallThroughAsync(Filters, kind.Describe(name, message), call, key, consistency, cancellationToken);

@@ -65,6 +65,7 @@ public static class ActorCalls
         where TActor : IActor
     {
         var receiver = ActorReferences.ProxyOf(to);
+        receiver.RequireNoKey();
         context.Add(new TellActor(receiver.Interface.Type, receiver.Name, CommandOf(call), ifRefused));
     }
 

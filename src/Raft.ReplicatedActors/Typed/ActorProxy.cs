@@ -25,9 +25,17 @@ public abstract class ActorProxy : IActor
     /// <summary>Sends the awaited calls.</summary>
     /// <exception cref="ActorDefinitionException">A handler that does not wait is calling.</exception>
     /// <exception cref="InvalidOperationException">The reference has no client.</exception>
-    internal IActorClient Client => Caller?.Actors ?? Options.Client ?? throw new InvalidOperationException(
-        $"This reference to {this} was read outside of an actor and its client: call actors.Get<{Interface.Type.Name}>(…) with "
-        + "its GetName().");
+    internal IActorClient Client
+    {
+        get
+        {
+            var caller = Caller;
+            if (Options.Client is { } own) caller?.Scope?.OnCallThrough(own);
+            return caller?.Actors ?? Options.Client ?? throw new InvalidOperationException(
+                $"This reference to {this} was read outside of an actor and its client: call "
+                + $"actors.Get<{Interface.Type.Name}>(…) with its GetName().");
+        }
+    }
 
     /// <summary>Whether both refer to one actor: by the same interface, or by one that derives from the other.</summary>
     /// <param name="obj">The other reference.</param>
@@ -68,6 +76,16 @@ public abstract class ActorProxy : IActor
             throw new ActorDefinitionException(
                 $"The function must only call one method of {Interface.Type.Name}, but it goes on after an await: use one "
                 + "function for each call.");
+    }
+
+    /// <summary>A command that is stored for later has no place for a key, so a repetition would take effect again.</summary>
+    /// <exception cref="ActorDefinitionException">The reference has one.</exception>
+    internal void RequireNoKey()
+    {
+        if (Options.Key is not null)
+            throw new ActorDefinitionException(
+                "A message, reminder or timer of an actor can't have an idempotency key: await the call instead, or let the "
+                + "receiver store the ids that it has handled.");
     }
 
     /// <summary>Returns the message of the one call that a function makes, and sends nothing.</summary>
@@ -119,9 +137,7 @@ public abstract class ActorProxy<TActor> : ActorProxy
     protected Task OneWay(ICommand command, CancellationToken cancellationToken)
     {
         if (Options.Recorded is not null || Caller is not { } caller) return Command(command, cancellationToken);
-        if (Options.Key is not null)
-            throw new ActorDefinitionException(
-                "A one-way call of an actor takes effect once, and can't have an idempotency key.");
+        RequireNoKey();
         caller.Add(new TellActor(typeof(TActor), Name, command), isOneWayCall: true);
         return Task.CompletedTask;
     }
@@ -129,8 +145,10 @@ public abstract class ActorProxy<TActor> : ActorProxy
     /// <summary>The task never ends, so that no code goes on with a result that does not exist.</summary>
     private Task<T>? Record<T>(object message)
     {
-        Options.Recorded?.Add(message);
-        return Options.Recorded is null ? null : new TaskCompletionSource<T>().Task;
+        if (Options.Recorded is not { } recorded) return null;
+        if (message is ICommand) RequireNoKey();
+        recorded.Add(message);
+        return new TaskCompletionSource<T>().Task;
     }
 }
 

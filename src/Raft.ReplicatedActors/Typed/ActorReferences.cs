@@ -77,7 +77,8 @@ public static class ActorReferences
 
     /// <summary>
     /// Returns a reference for one command that the caller may send again. It takes effect once, and each repetition gets the
-    /// first result. Another command with the same key is refused.
+    /// first result. Another command with the same key is refused. Within a transaction, or as a message, reminder or timer of an
+    /// actor, the command throws an <see cref="ActorDefinitionException"/>.
     /// </summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>
     /// <param name="actor">A reference.</param>

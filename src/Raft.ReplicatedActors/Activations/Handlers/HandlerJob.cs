@@ -267,6 +267,12 @@ internal abstract class HandlerJob(
     public bool Owns(IActorClient client) =>
         scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
 
+    /// <summary>The application's client may be in a worker that the handler has started, and read for later requests.</summary>
+    public void OnCallThrough(IActorClient client)
+    {
+        if (client is ActorClient) SharedRead?.End();
+    }
+
     /// <summary>An abandoned handler is reported as that.</summary>
     public void ReportLate(string why)
     {
@@ -351,8 +357,7 @@ internal abstract class HandlerJob(
         (_isActivating, instance.Actor.HasUsedState) = (true, false);
         await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
         (_isActivating, instance.HasRunActivation) = (false, true);
-        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory is { NotStored.Length: > 0 } or { NeedsServices: true })
-            instance.FilledFrom = Before?.State;
+        if (IsQuery && instance.Actor.HasUsedState && Kind.Factory.NeedsServices) instance.FilledFrom = Before?.State;
         // A query sees only what is committed, whether its object is new or not.
         (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
         if (IsQuery && Before is { } before) Load(instance, before);

@@ -164,6 +164,18 @@ public sealed class CallTests
     }
 
     [Fact]
+    public void A_command_that_is_stored_for_later_refuses_an_idempotency_key_instead_of_dropping_it()
+    {
+        var (context, key) = (new ActorContext("a"), new IdempotencyKey("k"));
+        var other = context.Get<ICounter>("b");
+
+        Assert.Throws<ActorDefinitionException>(() => context.Tell(other.WithIdempotencyKey(key), one => one.Add(1)));
+        Assert.Throws<ActorDefinitionException>(() => context.Tell(other, one => one.WithIdempotencyKey(key).Add(1)));
+        Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(one => one.WithIdempotencyKey(key).Bump()));
+        Assert.Empty(context.Actions);
+    }
+
+    [Fact]
     public void A_function_must_name_one_command()
     {
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(_ => { }));

@@ -34,6 +34,14 @@ public sealed class SharedReadTests : WorkerTests
     }
 
     [Fact]
+    public void One_through_the_client_of_the_application_needs_its_own_because_it_may_serve_a_later_request()
+    {
+        var count = Get("ann").AskAsync(new Look(Script(async (_, _) => $"{await Get("bob").AskAsync(new GetCount())}")));
+
+        Assert.Equal(("2", 2), (Now(count), Node.Queries));
+    }
+
+    [Fact]
     public void Once_a_snapshot_has_begun_to_replace_the_state_they_need_their_own()
     {
         var sum = Get("ann").AskAsync(CountAfter(_ => Gate.Task));
