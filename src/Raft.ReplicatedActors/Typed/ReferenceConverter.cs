@@ -44,6 +44,8 @@ internal sealed class ReferenceConverter : JsonConverterFactory
 
         private static string TextOf(TActor value) => value switch
         {
+            ActorProxy { Options.Key: not null } keyed => throw new ActorDefinitionException(
+                $"The reference to {keyed} can't be stored or sent with its idempotency key: pass the key beside it."),
             ActorProxy proxy => proxy.ToString(),
             ReplicatedActor own => $"{MostSpecificOf(own.GetType()).Name}/{own.Context.Name}",
             _ => throw new ActorDefinitionException(

@@ -176,6 +176,16 @@ public sealed class CallTests
     }
 
     [Fact]
+    public void A_reference_with_an_idempotency_key_cannot_be_an_argument() => Host.Test(async test =>
+    {
+        var keyed = test.Actors.Get<ICounter>("b").WithIdempotencyKey(new IdempotencyKey("k"));
+
+        var refusal = await Assert.ThrowsAsync<ActorDefinitionException>(() => test.Actors.Get<ICounter>("a").AddTo(keyed, 1));
+
+        Assert.Contains("pass the key beside it", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void A_function_must_name_one_command()
     {
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(_ => { }));
