@@ -202,6 +202,7 @@ internal sealed class CommandSequencer
 
         activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
         if (activation.Running is { } follower) _scheduler.Watch(follower);
+        else if (job.IsQuery) _scheduler.End(job.Kept);
         else activation.Instance = job.Kept;
         Finish(job);
         Pump(activation);
@@ -301,8 +302,11 @@ internal sealed class CommandSequencer
     private void Start(ActorJob job)
     {
         var activation = job.Activation;
-        job.Give(activation.Tentative, activation.Instance);
-        (activation.Running, activation.Instance) = (job, null);
+
+        // A query has an object of its own also within a transaction, or it would read what it cached before the last command.
+        job.Give(activation.Tentative, job.IsQuery ? null : activation.Instance);
+        if (!job.IsQuery) activation.Instance = null;
+        activation.Running = job;
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
         else if (job.Inner is null) job.AddFollowers();

@@ -105,7 +105,10 @@ internal sealed class ActorFactory
     private IEnumerable<ParameterInfo> Parameters => _actor.GetConstructors().SelectMany(one => one.GetParameters());
 
     private FieldInfo[] Holders(IServiceProvider? services) =>
-        _holders ??= [.. ActorFields.Holders(_actor, Parameters.Select(one => one.ParameterType).Except(OwnServices(services)))];
+        _holders ??= [.. ActorFields.Holders(_actor, Singletons(services))];
+
+    private Type[] Singletons(IServiceProvider? services) =>
+        [.. Parameters.Select(one => one.ParameterType).Where(type => !OwnServices(services).Contains(type))];
 
     private Type[] OwnServices(IServiceProvider? services) => _ownServices ??= _injecting is null ? [] : Compare(services!);
 

@@ -34,10 +34,13 @@ internal static class ActorFields
     /// <summary>The fields that are marked with <see cref="NotStoredAttribute"/>.</summary>
     public static IEnumerable<FieldInfo> Marked(Type actor) => Fields.Of(actor).Where(IsMarked);
 
-    /// <summary>The fields that can hold an object, except those of some services.</summary>
-    public static IEnumerable<FieldInfo> Holders(Type actor, IEnumerable<Type> services) =>
-        Unmarked(actor).Where(field => !services.Contains(field.FieldType)).Concat(Marked(actor))
-            .Where(field => !StateAliases.HoldsNothing(field.FieldType));
+    /// <summary>
+    /// The fields that can hold an object, except those of some services. Where a type has more fields than services, any of them
+    /// may hold an object of the actor's own.
+    /// </summary>
+    public static IEnumerable<FieldInfo> Holders(Type actor, Type[] services) =>
+        Unmarked(actor).GroupBy(field => field.FieldType).Where(same => same.Count() > services.Count(type => type == same.Key))
+            .SelectMany(same => same).Concat(Marked(actor)).Where(field => !StateAliases.HoldsNothing(field.FieldType));
 
     private static Action Watch(ReplicatedActor actor, FieldInfo field, Predicate<Type>? isOwn)
     {

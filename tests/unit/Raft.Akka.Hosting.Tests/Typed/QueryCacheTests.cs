@@ -5,7 +5,7 @@ using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Typed;
 
-/// <summary>Caches that queries fill and commands clear, although the two run on different objects.</summary>
+/// <summary>Caches that queries fill, and that commands can't clear because they run on another object.</summary>
 public sealed class QueryCacheTests
 {
     public interface ISum : IActor
@@ -14,6 +14,11 @@ public sealed class QueryCacheTests
 
         [ReadOnly]
         Task<int> Total();
+    }
+
+    public interface ITeller : IActor
+    {
+        Task<string> AddTwice(ISum sum);
     }
 
     [Fact]
@@ -28,9 +33,18 @@ public sealed class QueryCacheTests
     [Fact]
     public void One_of_a_stored_collection_follows_its_rows() => FollowsTheState<OfRows>();
 
+    [Fact]
+    public void One_beside_a_singleton_of_its_class_follows_the_state() => FollowsTheState<BesideSingleton>();
+
+    [Fact]
+    public void One_that_no_command_clears_follows_the_state_also_within_a_transaction() =>
+        Simulate.Actors(actors => actors.Add<Uncleared>().Add<Teller>().PlaceBy<Uncleared>(_ => "k").PlaceBy<Teller>(_ => "k"))
+            .Test(async test =>
+                Assert.Equal("0 1 2", await test.Actors.Get<ITeller>("t").AddTwice(test.Actors.Get<ISum>("a"))));
+
     private static void FollowsTheState<TActor>()
-        where TActor : ReplicatedActor, ISum =>
-        Simulate.Actors(actors => actors.Add<TActor>()).Services(services => services.AddScoped<Memo>()).Test(async test =>
+        where TActor : ReplicatedActor, ISum => Simulate.Actors(actors => actors.Add<TActor>())
+        .Services(services => services.AddScoped<Memo>().AddSingleton<Lookup>()).Test(async test =>
         {
             var sum = test.Actors.Get<ISum>("a");
             for (var expected = 1; expected <= 6; expected++)
@@ -45,6 +59,8 @@ public sealed class QueryCacheTests
     {
         public int? Total { get; set; }
     }
+
+    public sealed class Lookup() : MemoryCache(new MemoryCacheOptions());
 
     public sealed class Rows
     {
@@ -81,6 +97,40 @@ public sealed class QueryCacheTests
         public async Task<int> Total() => _cache.GetOrCreate("total", _ => State);
 
         public void Dispose() => _cache.Dispose();
+    }
+
+    public sealed class BesideSingleton(Lookup shared) : ReplicatedActor<int>, ISum, IDisposable
+    {
+        private readonly Lookup _own = new();
+
+        public async Task Add(int number) => State += number * shared.GetOrCreate("rate", _ => 1);
+
+        public async Task<int> Total() => _own.GetOrCreate("total", _ => State);
+
+        public void Dispose() => _own.Dispose();
+    }
+
+    public sealed class Uncleared : ReplicatedActor<int>, ISum
+    {
+        [NotStored]
+        private int? _total;
+
+        public async Task Add(int number) => State += number;
+
+        public async Task<int> Total() => _total ??= State;
+    }
+
+    public sealed class Teller : ReplicatedActor<int>, ITeller
+    {
+        [Transaction]
+        public async Task<string> AddTwice(ISum sum)
+        {
+            var before = await sum.Total();
+            await sum.Add(1);
+            var between = await sum.Total();
+            await sum.Add(1);
+            return $"{before} {between} {await sum.Total()}";
+        }
     }
 
     public sealed class OfRows : ReplicatedActor<Rows>, ISum
