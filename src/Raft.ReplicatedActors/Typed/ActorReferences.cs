@@ -81,10 +81,17 @@ public static class ActorReferences
     /// actor, the command throws an <see cref="ActorDefinitionException"/>.
     /// </summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>
-    /// <param name="actor">A reference.</param>
+    /// <param name="actor">
+    /// A reference. Outside a handler, any other object is taken for a fake and returned without the key, so set the key before
+    /// you wrap a reference.
+    /// </param>
     /// <param name="key">Identifies the command; null for none.</param>
+    /// <exception cref="ActorDefinitionException">A handler passes another object, such as <c>this</c>.</exception>
     public static TActor WithIdempotencyKey<TActor>(this TActor actor, IdempotencyKey? key)
-        where TActor : IActor => actor is ActorProxy proxy ? (TActor)(object)proxy.With(proxy.Options with { Key = key }) : actor;
+        where TActor : IActor => actor is ActorProxy proxy ? (TActor)(object)proxy.With(proxy.Options with { Key = key })
+        : key is null || RunningHandler.Current is null ? actor
+        : throw new ActorDefinitionException(
+            $"{actor?.GetType().Name ?? "Null"} is not a reference, and can't have an idempotency key: pass the result of Get.");
 
     /// <summary>Returns a reference whose read-only methods have another consistency than linearizable.</summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>

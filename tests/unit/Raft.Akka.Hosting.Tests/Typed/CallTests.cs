@@ -9,6 +9,13 @@ public sealed class CallTests
     private static readonly ActorSimulation Host =
         Simulate.Actors(actors => actors.Add<Counter>().Add<Room>().Add<Player>().Add<Pile<string>>());
 
+    public interface IPayer : IActor
+    {
+        Task Pay();
+
+        Task PayOnce();
+    }
+
     [Fact]
     public void A_method_changes_the_state_of_its_actor_alone() => Host.Test(async test =>
     {
@@ -186,10 +193,26 @@ public sealed class CallTests
     });
 
     [Fact]
+    public void A_handler_cannot_give_an_idempotency_key_to_an_object_that_is_not_a_reference() =>
+        Simulate.Actors(actors => actors.Add<Payer>()).Test(async test =>
+        {
+            var failed = await Assert.ThrowsAsync<ActorFailedException>(() => test.Actors.Get<IPayer>("a").PayOnce());
+
+            Assert.Contains("Payer is not a reference", failed.Message, StringComparison.Ordinal);
+        });
+
+    [Fact]
     public void A_function_must_name_one_command()
     {
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(_ => { }));
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<INamed>(one => one.Describe()));
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(one => _ = (one.Bump(), one.Bump())));
+    }
+
+    public sealed class Payer : ReplicatedActor<int>, IPayer
+    {
+        public async Task Pay() => State++;
+
+        public async Task PayOnce() => await this.WithIdempotencyKey<IPayer>(new IdempotencyKey("k")).Pay();
     }
 }
