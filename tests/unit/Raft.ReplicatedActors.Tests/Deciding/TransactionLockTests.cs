@@ -249,15 +249,18 @@ public sealed class TransactionLockTests : WorkerTests
     {
         _ = MoveAsync("x", "y", Gate.Task);
         var held = new TaskCompletionSource();
-        var older = MoveAsync("a", "x", held.Task);
-        var younger = Get("k/b").AskAsync(new WorkTogether(Script(async (_, context) =>
-            string.Concat(await Task.WhenAll(AddAsync(context, "x"), AddAsync(context, "a"))))));
+        var older = Get("k/b").AskAsync(new WorkTogether(Script(async (_, context) =>
+        {
+            await held.Task;
+            return string.Concat(await Task.WhenAll(AddAsync(context, "x"), AddAsync(context, "a")));
+        })));
+        var younger = MoveAsync("a", "x");
         held.SetResult();
         Node.Run();
 
         OpenGate();
 
-        Assert.Equal(("2", "32"), (Now(older), Now(younger)));
+        Assert.Equal(("21", "3"), (Now(older), Now(younger)));
     }
 
     private static async Task<string> AddAsync(ActorContext context, string name) =>
