@@ -46,6 +46,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private RepeatableCalls Repeatable => _repeatable ?? LazyInitializer.EnsureInitialized(
         ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, job.PauseAsync));
 
+    /// <summary>What a call joins. Whether an object is new must not matter, so an activation joins no transaction.</summary>
+    private Transaction? Joined => job.IsActivating ? null : job.Transaction;
+
     /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => Elsewhere() as IActorClient
         ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
@@ -83,7 +86,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
     {
         // It would miss the changes of the transaction before this one, which are not committed yet.
-        if (job is ActorJob { Transaction: not null, IsEnded: false })
+        if (Joined is not null && !job.IsEnded)
             throw new ActorDefinitionException(
                 $"{job.Call.Kind}.{job.Signature} runs in a transaction, and a search can't be a part of one: search before it, "
                 + "and have it ask the actors that were found.");
@@ -154,7 +157,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     {
         var isCommand = consistency is null;
         Accept(call, isCommand);
-        var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
+        var holdsUp = job is ActorJob && (isCommand || Joined is not null);
         var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
         Note(awaited, isBegun: true);
 
@@ -165,8 +168,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         {
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
                 await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
-            return job is ActorJob { Transaction: { } transaction } caller
-                ? await transaction.CallAsync(caller, call, key, isCommand, cancellationToken).ConfigureAwait(true)
+            return Joined is { } transaction
+                ? await transaction.CallAsync((ActorJob)job, call, key, isCommand, cancellationToken).ConfigureAwait(true)
                 : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
         }
         catch (Exception e) when (job.IsEnded && !cancellationToken.IsCancellationRequested)
@@ -291,7 +294,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         call.Chain.Add(job.Key);
         if (isCommand) call.Version = job.Version;
         var key = ActorKey.Of(call.Kind, call.Name);
-        if ((isCommand || job is ActorJob { Transaction: not null }) && call.Chain.Contains(key))
+        if ((isCommand || Joined is not null) && call.Chain.Contains(key))
             throw WaitCycles.Refusal([.. call.Chain, key]).ToException();
         if (call.Chain.Count >= MaxChain)
             throw Refusal(

@@ -42,6 +42,17 @@ public sealed class QueryCacheTests
             .Test(async test =>
                 Assert.Equal("0 1 2", await test.Actors.Get<ITeller>("t").AddTwice(test.Actors.Get<ISum>("a"))));
 
+    [Fact]
+    public void The_activation_for_a_query_within_a_transaction_can_read_an_actor_of_another_affinity_key() =>
+        Simulate.Actors(actors =>
+                actors.Add<Scaled>().Add<Teller>().Add<Counter>().PlaceBy<Scaled>(_ => "k").PlaceBy<Teller>(_ => "k"))
+            .Test(async test =>
+            {
+                await test.Actors.Get<ICounter>("rate").Add(10);
+
+                Assert.Equal("0 10 20", await test.Actors.Get<ITeller>("t").AddTwice(test.Actors.Get<ISum>("a")));
+            });
+
     private static void FollowsTheState<TActor>()
         where TActor : ReplicatedActor, ISum => Simulate.Actors(actors => actors.Add<TActor>())
         .Services(services => services.AddScoped<Memo>().AddSingleton<Lookup>()).Test(async test =>
@@ -118,6 +129,19 @@ public sealed class QueryCacheTests
         public async Task Add(int number) => State += number;
 
         public async Task<int> Total() => _total ??= State;
+    }
+
+    public sealed class Scaled : ReplicatedActor<int>, ISum
+    {
+        [NotStored]
+        private int _rate;
+
+        public async Task Add(int number) => State += number;
+
+        public async Task<int> Total() => _rate * State;
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
+            _rate = await Context.Get<ICounter>("rate").Count(cancellationToken);
     }
 
     public sealed class Teller : ReplicatedActor<int>, ITeller
