@@ -42,12 +42,44 @@ public sealed class SharedReadTests : WorkerTests
     }
 
     [Fact]
-    public void Once_a_snapshot_has_begun_to_replace_the_state_they_need_their_own()
+    public void Parallel_ones_share_it_too()
+    {
+        var sum = Get("ann").AskAsync(CountAfter(context => Task.WhenAll(
+            context.Get<Worker>("bob").AskAsync(new GetCount()), context.Get<Worker>("cat").AskAsync(new GetCount()))));
+
+        Assert.Equal(("2", 1), (Now(sum), Node.Queries));
+    }
+
+    [Fact]
+    public void After_a_wait_for_anything_else_they_need_their_own_because_that_may_have_written()
     {
         var sum = Get("ann").AskAsync(CountAfter(_ => Gate.Task));
 
-        Fixtures.MachineExtensions.RestoreFrom(Bank.Machine, Bank);
         OpenGate();
+
+        Assert.Equal(("2", 2), (Now(sum), Node.Queries));
+    }
+
+    [Fact]
+    public void One_that_is_asked_outside_the_synchronization_context_of_its_handler_needs_its_own()
+    {
+        var count = Get("ann").AskAsync(new Look(Script(async (_, context) =>
+        {
+            SynchronizationContext.SetSynchronizationContext(Node);
+            return $"{await context.Get<Worker>("bob").AskAsync(new GetCount())}";
+        })));
+
+        Assert.Equal(("2", 2), (Now(count), Node.Queries));
+    }
+
+    [Fact]
+    public void Once_a_snapshot_has_begun_to_replace_the_state_they_need_their_own()
+    {
+        var sum = Get("ann").AskAsync(CountAfter(_ =>
+        {
+            Node.Post(() => Fixtures.MachineExtensions.RestoreFrom(Bank.Machine, Bank));
+            return Task.CompletedTask;
+        }));
 
         Assert.Equal(("2", 2), (Now(sum), Node.Queries));
     }
