@@ -82,14 +82,15 @@ public static class ActorReferences
     /// </summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>
     /// <param name="actor">
-    /// A reference. Outside a handler, any other object is taken for a fake and returned without the key, so set the key before
-    /// you wrap a reference.
+    /// A reference. Outside a handler it can also be a test's fake, which is returned as it is.
     /// </param>
     /// <param name="key">Identifies the command; null for none.</param>
-    /// <exception cref="ActorDefinitionException">A handler passes another object, such as <c>this</c>.</exception>
+    /// <exception cref="ActorDefinitionException">
+    /// The object wraps a reference or a client; or a handler passes anything but a reference, such as <c>this</c>.
+    /// </exception>
     public static TActor WithIdempotencyKey<TActor>(this TActor actor, IdempotencyKey? key)
         where TActor : IActor => actor is ActorProxy proxy ? (TActor)(object)proxy.With(proxy.Options with { Key = key })
-        : key is null || RunningHandler.Current is null ? actor
+        : key is null || (RunningHandler.Current is null && !Wrappers.CanReachActors(actor)) ? actor
         : throw new ActorDefinitionException(
             $"{actor?.GetType().Name ?? "Null"} is not a reference, and can't have an idempotency key: pass the result of Get.");
 

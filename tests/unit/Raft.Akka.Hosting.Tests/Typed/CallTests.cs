@@ -202,11 +202,31 @@ public sealed class CallTests
         });
 
     [Fact]
+    public void A_wrapper_of_a_reference_or_a_client_refuses_an_idempotency_key_and_a_fake_ignores_it() =>
+        Simulate.Actors(actors => actors.Add<Payer>()).Test(async test =>
+        {
+            var (key, real, fake) = (new IdempotencyKey("k"), test.Actors.Get<IPayer>("a"), new Holder(new Holder(null)));
+            Func<IPayer> later = () => real;
+
+            Assert.All<object>(
+                [real, test.Actors, new Holder(real), later],
+                held => Assert.Throws<ActorDefinitionException>(() => new Holder(held).WithIdempotencyKey(key)));
+            Assert.Same(fake, fake.WithIdempotencyKey(key));
+        });
+
+    [Fact]
     public void A_function_must_name_one_command()
     {
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(_ => { }));
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<INamed>(one => one.Describe()));
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(one => _ = (one.Bump(), one.Bump())));
+    }
+
+    private sealed record Holder(object? Held) : IPayer
+    {
+        public Task Pay() => Task.CompletedTask;
+
+        public Task PayOnce() => Task.CompletedTask;
     }
 
     public sealed class Payer : ReplicatedActor<int>, IPayer
