@@ -14,7 +14,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     [
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
-        InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed,
+        InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed, InterfaceRules.Worker,
     ];
 
     /// <inheritdoc/>
@@ -33,6 +33,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
             start.RegisterSymbolStartAction(CompensationCheck.Begin, SymbolKind.NamedType);
             LostWorkCheck.Register(start);
+            WorkerCheck.Register(start);
         });
     }
 

@@ -43,7 +43,10 @@ internal static class InterfaceRules
 
     public static readonly DiagnosticDescriptor Unindexed = New("RAFT024", "A search names no index", DiagnosticSeverity.Error);
 
-    private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
+    public static readonly DiagnosticDescriptor Worker = New(
+        "RAFT025", "A handler starts a service's worker", DiagnosticSeverity.Warning, WellKnownDiagnosticTags.CompilationEnd);
+
+    private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity, params string[] tags) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
-            helpLinkUri: "docs/actors/interfaces.md#diagnostics");
+            helpLinkUri: "docs/actors/interfaces.md#diagnostics", customTags: tags);
 }
