@@ -9,10 +9,16 @@ internal sealed class CallGraph
 {
     private readonly ConcurrentDictionary<ISymbol, ConcurrentBag<ISymbol>> _uses = new(SymbolEqualityComparer.Default);
 
-    /// <summary>The method, property or field that an operation uses; null if it uses none.</summary>
-    public static ISymbol? UsedBy(IOperation operation) =>
-        ((operation as IInvocationOperation)?.TargetMethod ?? (operation as IMemberReferenceOperation)?.Member)
-        ?.OriginalDefinition;
+    /// <summary>The method, constructor, property or field that an operation uses; null if it uses none.</summary>
+    public static ISymbol? UsedBy(IOperation operation) => operation switch
+    {
+        // A function's result is known only from its type arguments.
+        IInvocationOperation { TargetMethod: { MethodKind: MethodKind.DelegateInvoke } function } => function,
+        IInvocationOperation call => call.TargetMethod.OriginalDefinition,
+        IObjectCreationOperation creation => creation.Constructor?.OriginalDefinition,
+        IMemberReferenceOperation reference => reference.Member.OriginalDefinition,
+        _ => null,
+    };
 
     /// <summary>The local function that contains an operation, or else its member.</summary>
     public static ISymbol OwnerOf(IOperation? operation, ISymbol member) => operation switch
@@ -22,14 +28,15 @@ internal sealed class CallGraph
         _ => OwnerOf(operation.Parent, member),
     };
 
-    public void Add(ISymbol user, ISymbol used) => _uses.GetOrAdd(user.OriginalDefinition, _ => []).Add(used.OriginalDefinition);
+    public void Add(ISymbol user, ISymbol used) => _uses.GetOrAdd(user.OriginalDefinition, _ => []).Add(used);
 
     /// <summary>Links the members of a class to those that they implement, except an actor's, whose call is a message.</summary>
     public void AddImplementations(INamedTypeSymbol type)
     {
         foreach (var member in type.AllInterfaces.Where(one => !one.IsActorInterface()).SelectMany(one => one.GetMembers()))
         {
-            if (type.FindImplementationForInterfaceMember(member) is { } own && IsOwn(member)) Add(member, own);
+            if (type.FindImplementationForInterfaceMember(member) is { } own && IsOwn(member))
+                Add(member, own.OriginalDefinition);
         }
 
         foreach (var method in type.GetMembers().OfType<IMethodSymbol>())

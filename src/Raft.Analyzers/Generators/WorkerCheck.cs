@@ -47,13 +47,13 @@ internal sealed class WorkerCheck
         var inHandlers = _graph.ReachedFrom(_handlers);
         foreach (var (starter, used, where) in _starts.Where(one => inHandlers.Contains(one.Starter)))
         {
-            if (_graph.ReachedFrom(used).Any(CallsActor))
+            if (_graph.ReachedFrom(used).Any(MayCallActor))
                 context.ReportDiagnostic(Diagnostic.Create(
                     InterfaceRules.Worker,
                     where,
                     $"If a handler starts this work by using {starter.FullName()}, its calls of actors count as that handler's, "
-                    + "and can be undone with it; start it in a hosted service, or with Task.Run inside "
-                    + "using (ExecutionContext.SuppressFlow())"));
+                    + "and can be undone with it; if it serves only that handler, await it without storing the task; if it "
+                    + "serves other callers, start it in a hosted service and don't use it in transactions"));
         }
     }
 
@@ -70,16 +70,28 @@ internal sealed class WorkerCheck
         // An initializer runs when the object is created, although each use of its member leads here.
         if (owner is not IMethodSymbol && Ancestors(operation).Any(one => one is ISymbolInitializerOperation)) return null;
         var isLeft = operation is IInvocationOperation call && call.Type.IsTask()
-            && !call.TargetMethod.ContainingType.IsActorInterface()
-            && (User(operation) is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation }
-                || MemberSetTo(operation) is not null);
+            && !call.TargetMethod.ContainingType.IsActorInterface() && IsLeft(operation);
         return isLeft || RunsByItself(operation) ? owner : null;
     }
+
+    /// <summary>Whether a task is dropped, or kept beyond the method.</summary>
+    private static bool IsLeft(IOperation task) => User(task) switch
+    {
+        IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation or IMemberReferenceOperation } => true,
+        IArgumentOperation { Parent: IInvocationOperation { Instance: IMemberReferenceOperation } } => true,
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation variable } => Ancestors(task).Last().Descendants()
+            .OfType<ILocalReferenceOperation>()
+            .Where(use => use.Local.Is(variable.Symbol) && use.Syntax.SpanStart >= variable.Syntax.Span.End).ToArray() is var uses
+            && (uses.Length == 0 || uses.Any(IsLeft)),
+        _ => false,
+    };
 
     private static bool RunsByItself(IOperation operation) => operation switch
     {
         IObjectCreationOperation { Type: var type } =>
             type.IsNamed("System.Threading", "Timer") || type.IsNamed("System.Threading", "Thread"),
+        IEventAssignmentOperation { Adds: true, EventReference: IEventReferenceOperation raised } =>
+            raised.Event.ContainingType.IsNamed("System.Timers", "Timer"),
         IInvocationOperation { TargetMethod: var method } =>
             method is { IsAsync: true, ReturnsVoid: true } or { Name: "QueueUserWorkItem" or "CreateTimer" },
         _ => false,
@@ -106,7 +118,9 @@ internal sealed class WorkerCheck
         for (var parent = operation.Parent; parent is not null; parent = parent.Parent) yield return parent;
     }
 
-    private static bool CallsActor(ISymbol member) => member is IMethodSymbol { ContainingType: { } type }
+    /// <summary>A general batcher gets the call as a function.</summary>
+    private static bool MayCallActor(ISymbol member) => member is IMethodSymbol { ContainingType: { } type } method
         && (type.IsActorInterface() || type.IsNamed("Raft.ReplicatedActors", "ActorHandle")
-            || type.IsNamed("Raft.ReplicatedActors", "IActorClient"));
+            || type.IsNamed("Raft.ReplicatedActors", "IActorClient")
+            || (method.MethodKind == MethodKind.DelegateInvoke && method.ReturnType.IsTask()));
 }

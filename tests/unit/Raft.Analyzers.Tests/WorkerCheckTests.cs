@@ -19,6 +19,11 @@ public sealed class WorkerCheckTests
     [InlineData("public void Use() => _ = Started; Task Started => _task ??= Loop();")]
     [InlineData("Lazy<Task> _lazy; void Init() => _lazy = new(Loop); public void Use() => _ = _lazy.Value;")]
     [InlineData("public void Use() { using (ExecutionContext.SuppressFlow()) _ = Loop(); }")]
+    [InlineData("System.Collections.Generic.List<Task> _all = []; public void Use() => _all.Add(Task.Run(Loop));")]
+    [InlineData("public void Use() { var started = Task.Run(Loop); _task = started; }")]
+    [InlineData("public void Use() => new System.Timers.Timer().Elapsed += (_, _) => Loop().Wait();")]
+    [InlineData("Func<int, Task> _send; public void Use() => _task ??= Task.Run(async () => await _send(1));")]
+    [InlineData("public void Use() => new Own(this); class Own { public Own(Service of) { _ = Task.Run(of.Loop); } }")]
     public async Task A_service_that_starts_a_worker_when_a_handler_uses_it_is_reported(string members) =>
         Assert.Equal(["RAFT025"], await ProblemsAsync(members));
 
