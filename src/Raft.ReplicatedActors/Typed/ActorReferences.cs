@@ -82,17 +82,17 @@ public static class ActorReferences
     /// </summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>
     /// <param name="actor">
-    /// A reference. Outside a handler it can also be a test's fake, which is returned as it is.
+    /// A reference. Outside a handler it can also be a test's fake, which ignores the key. If such an object passes a command on
+    /// to a real actor, as a decorator does, that command throws an <see cref="ActorDefinitionException"/>.
     /// </param>
     /// <param name="key">Identifies the command; null for none.</param>
     /// <exception cref="ActorDefinitionException">
-    /// The object wraps a reference or a client; or a handler passes anything but a reference, such as <c>this</c>.
+    /// It is not a reference, and either a handler passes it or its declared type is not an interface.
     /// </exception>
     public static TActor WithIdempotencyKey<TActor>(this TActor actor, IdempotencyKey? key)
         where TActor : IActor => actor is ActorProxy proxy ? (TActor)(object)proxy.With(proxy.Options with { Key = key })
-        : key is null || (RunningHandler.Current is null && !Wrappers.CanReachActors(actor)) ? actor
-        : throw new ActorDefinitionException(
-            $"{actor?.GetType().Name ?? "Null"} is not a reference, and can't have an idempotency key: pass the result of Get.");
+        : key is null ? actor
+        : KeyGuard.Around(actor);
 
     /// <summary>Returns a reference whose read-only methods have another consistency than linearizable.</summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>

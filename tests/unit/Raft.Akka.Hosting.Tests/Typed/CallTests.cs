@@ -202,17 +202,35 @@ public sealed class CallTests
         });
 
     [Fact]
-    public void A_wrapper_of_a_reference_or_a_client_refuses_an_idempotency_key_and_a_fake_ignores_it() =>
+    public void A_decorator_refuses_an_idempotency_key_instead_of_dropping_it() =>
         Simulate.Actors(actors => actors.Add<Payer>()).Test(async test =>
         {
-            var (key, real, fake) = (new IdempotencyKey("k"), test.Actors.Get<IPayer>("a"), new Holder(new Holder(null)));
-            Func<IPayer> later = () => real;
+            var (key, real) = (new IdempotencyKey("k"), test.Actors.Get<IPayer>("a"));
+            var keyed = new Decorator(async () =>
+            {
+                await test.Actors.ListAsync<IPayer>().ToListAsync();
+                await real.Pay();
+            }).WithIdempotencyKey<IPayer>(key);
 
-            Assert.All<object>(
-                [real, test.Actors, new Holder(real), later],
-                held => Assert.Throws<ActorDefinitionException>(() => new Holder(held).WithIdempotencyKey(key)));
-            Assert.Same(fake, fake.WithIdempotencyKey(key));
+            await Assert.ThrowsAsync<ActorDefinitionException>(keyed.Pay);
+            Assert.Throws<ActorDefinitionException>(() => new Decorator(real.Pay).WithIdempotencyKey(key));
+            Assert.Empty(await test.Actors.ListAsync<IPayer>().ToListAsync());
+            await real.Pay();
+            Assert.Equal(["a"], await test.Actors.ListAsync<IPayer>().ToListAsync());
         });
+
+    [Fact]
+    public async Task A_fake_ignores_an_idempotency_key_and_keeps_its_exceptions()
+    {
+        var calls = 0;
+        IPayer fake = new Decorator(() => ++calls < 3 ? Task.CompletedTask : throw new ActorRefusedException("No."));
+        var keyed = fake.WithIdempotencyKey(new IdempotencyKey("k"));
+
+        await keyed.Pay();
+        await keyed.Pay();
+
+        await Assert.ThrowsAsync<ActorRefusedException>(keyed.Pay);
+    }
 
     [Fact]
     public void A_function_must_name_one_command()
@@ -222,11 +240,11 @@ public sealed class CallTests
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(one => _ = (one.Bump(), one.Bump())));
     }
 
-    private sealed record Holder(object? Held) : IPayer
+    private sealed class Decorator(Func<Task> pay) : IPayer
     {
-        public Task Pay() => Task.CompletedTask;
+        public Task Pay() => pay();
 
-        public Task PayOnce() => Task.CompletedTask;
+        public Task PayOnce() => pay();
     }
 
     public sealed class Payer : ReplicatedActor<int>, IPayer

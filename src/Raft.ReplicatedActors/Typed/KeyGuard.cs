@@ -1,0 +1,51 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Raft.ReplicatedActors.Typed;
+
+/// <summary>
+/// Stands before an object that was given an idempotency key and is not a reference. A test's fake needs no key. A decorator
+/// would drop it, and shows itself by sending a command.
+/// </summary>
+[SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it at run time.")]
+[SuppressMessage("Performance", "CA1812", Justification = "DispatchProxy creates it.")]
+internal class KeyGuard : DispatchProxy
+{
+    /// <summary>The object within whose method the calling code runs.</summary>
+    private static readonly AsyncLocal<object?> Called = new();
+
+    private object _guarded = null!;
+
+    /// <exception cref="ActorDefinitionException">It can't be a fake behind an interface.</exception>
+    public static TActor Around<TActor>(TActor actor)
+    {
+        if (actor is null || !typeof(TActor).IsInterface || RunningHandler.Current is not null) throw Refusal(actor);
+        var guard = Create<TActor, KeyGuard>();
+        ((KeyGuard)(object)guard!)._guarded = actor;
+        return guard;
+    }
+
+    /// <summary>A command without a key is about to be sent.</summary>
+    /// <exception cref="ActorDefinitionException">Its caller believes that it has one.</exception>
+    public static void RequireNoDroppedKey()
+    {
+        if (Called.Value is { } decorator) throw Refusal(decorator);
+    }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+    {
+        var outer = Called.Value;
+        Called.Value = _guarded;
+        try
+        {
+            return targetMethod!.Invoke(_guarded, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+        }
+        finally
+        {
+            Called.Value = outer;
+        }
+    }
+
+    private static ActorDefinitionException Refusal(object? actor) => new(
+        $"{actor?.GetType().Name ?? "Null"} is not a reference, and can't have an idempotency key: pass the result of Get.");
+}
