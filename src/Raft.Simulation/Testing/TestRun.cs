@@ -57,7 +57,8 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             IsWithoutFaults: seed is null,
             DeliversAtOnce: seed is null));
         _failovers = seed is null ? null : new Failovers(_world);
-        Services = ActorProcess.ServicesOf(own => program.Services(own.AddSingleton(_ => Client!)));
+        Services = ActorProcess.ServicesOf(
+            own => program.Services(own.AddSingleton<TimeProvider>(new TestTime(this)).AddSingleton(_ => Client!)));
         var access = new ActorAccess(
             program.Catalogs.Options.ToActors("actors", program.Catalogs.For(count)) with { Count = new GroupCount(count) },
             this,

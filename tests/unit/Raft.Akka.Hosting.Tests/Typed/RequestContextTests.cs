@@ -66,6 +66,17 @@ public sealed class RequestContextTests
         });
 
     [Fact]
+    public void A_filter_of_a_test_waits_in_virtual_time() =>
+        Host().Services(services => services.AddSingleton<IActorFilter, Throttle>()).Test(async test =>
+        {
+            var began = test.UtcNow;
+
+            await test.Actors.Get<IWitness>("a").Purge();
+
+            Assert.Equal(5, (int)(test.UtcNow - began).TotalMinutes);
+        });
+
+    [Fact]
     public void What_the_handler_of_a_record_sets_reaches_no_other_one() =>
         Simulate.Actors(actors => actors.Add<Setter>()).Test(async test =>
         {
@@ -127,6 +138,16 @@ public sealed class RequestContextTests
 
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class ForAdminsAttribute : Attribute;
+
+    private sealed class Throttle(TimeProvider time) : IActorFilter
+    {
+        public async Task OnOutgoingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);
+            for (var end = time.GetUtcNow().AddMinutes(4.5); time.GetUtcNow() < end;) await timer.WaitForNextTickAsync();
+            await proceed();
+        }
+    }
 
     private sealed class Guard : IActorFilter
     {
