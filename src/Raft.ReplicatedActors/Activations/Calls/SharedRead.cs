@@ -14,6 +14,12 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <param name="begin">Begins a query, on the turn.</param>
 internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery> begin)
 {
+    /// <summary>
+    /// Notices when a task of a handler goes on elsewhere, as an HTTP request does. If that ends before the handler awaits it,
+    /// nothing is posted to the handler's context.
+    /// </summary>
+    private static readonly AsyncLocal<SharedRead?> Flowing = new(change => change.CurrentValue?.EndOutsideContext());
+
     /// <summary>The one whose answer this thread is passing to a handler.</summary>
     [ThreadStatic]
     private static SharedRead? _answering;
@@ -31,7 +37,11 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
     {
         if (SynchronizationContext.Current is { } runner)
             SynchronizationContext.SetSynchronizationContext(new Continuations(this, runner));
+        Flowing.Value = this;
     }
+
+    /// <summary>The calling handler has ended, and others may go on with its shared read.</summary>
+    public static void Leave() => Flowing.Value = null;
 
     /// <summary>Asks the replica, or else whoever would answer a client.</summary>
     public async Task<Outcome> AskAsync(HandlerJob job, Call query, ReadConsistency consistency, CancellationToken stop)

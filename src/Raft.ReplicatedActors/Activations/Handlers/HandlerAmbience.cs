@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
@@ -32,5 +33,6 @@ internal static class HandlerAmbience
     {
         (Activity.Current, RunningHandler.Current) = (null, null);
         RequestContext.Clear();
+        SharedRead.Leave();
     }
 }

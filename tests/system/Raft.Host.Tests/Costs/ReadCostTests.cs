@@ -33,4 +33,34 @@ public sealed class ReadCostTests(ITestOutputHelper output)
         Assert.InRange(cost.MailboxRuns, 1, mailboxRuns);
         Assert.InRange(cost.Bytes, 1, bytes);
     }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_query_that_awaits_ten_others_costs_one_round_trip()
+    {
+        await using var service = new SteppedService((akka, join) => akka.WithReplicatedActors("tallies", actors =>
+        {
+            (actors.Groups, actors.Raft) = (1, join);
+            actors.Add<CallTally>().Add<Adder>();
+        }))
+        {
+            FirstLeader = 1,
+        };
+
+        var cost = await service.MeasureAsync(atOnce: 1, _ =>
+            service.Services.GetRequiredService<IActorClient>().Get<Adder>("a").AskAsync(new GetSum()));
+
+        Assert.Equal(2, cost.Frames);
+    }
+
+    public sealed record GetSum : IQuery<long>;
+
+    public sealed class Adder : ReplicatedActor<int>
+    {
+        public async Task<long> Handle(GetSum query, ActorContext context)
+        {
+            long sum = State;
+            for (var i = 0; i < 10; i++) sum += await context.Get<CallTally>($"{i}").AskAsync(new GetCalls());
+            return sum;
+        }
+    }
 }

@@ -61,6 +61,20 @@ public sealed class SharedReadTests : WorkerTests
     }
 
     [Fact]
+    public void After_a_task_has_gone_on_elsewhere_they_need_their_own_even_if_it_has_ended_before_it_is_awaited()
+    {
+        var sum = Get("ann").AskAsync(CountAfter(_ =>
+        {
+            var elsewhere = new Thread(() => { });
+            elsewhere.Start();
+            elsewhere.Join();
+            return Task.CompletedTask;
+        }));
+
+        Assert.Equal(("2", 2), (Now(sum), Node.Queries));
+    }
+
+    [Fact]
     public void One_that_is_asked_outside_the_synchronization_context_of_its_handler_needs_its_own()
     {
         var count = Get("ann").AskAsync(new Look(Script(async (_, context) =>
