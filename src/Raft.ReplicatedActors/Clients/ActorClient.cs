@@ -252,7 +252,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = catalog.CallOf(kind, name, message, key);
-        if (key is null && consistency is null) KeyGuard.RequireNoDroppedKey();
+        if (consistency is null) KeyGuard.RequireNoDroppedKey();
         var calls = OfHandler ?? this;
         if (calls != this) RunningHandler.Current!.OnCallThrough(this);
         return Filters.IsEmpty

@@ -67,7 +67,8 @@ public static class ActorReferences
     /// <summary>Returns an actor's name, which is its key as text.</summary>
     /// <param name="actor">A reference, or <c>this</c> in an actor.</param>
     /// <exception cref="ArgumentException">It is neither, but for example a fake.</exception>
-    public static string GetName(this IActor actor) => actor is ReplicatedActor own ? own.Context.Name : ProxyOf(actor).Name;
+    public static string GetName(this IActor actor) =>
+        KeyGuard.Behind(actor) is ReplicatedActor own ? own.Context.Name : ProxyOf(actor).Name;
 
     /// <summary>Returns an actor's key.</summary>
     /// <typeparam name="TKey">The type of the key.</typeparam>

@@ -21,16 +21,25 @@ internal class KeyGuard : DispatchProxy
     {
         if (actor is null || !typeof(TActor).IsInterface || RunningHandler.Current is not null) throw Refusal(actor);
         var guard = Create<TActor, KeyGuard>();
-        ((KeyGuard)(object)guard!)._guarded = actor;
+        ((KeyGuard)(object)guard!)._guarded = Behind(actor)!;
         return guard;
     }
 
-    /// <summary>A command without a key is about to be sent.</summary>
-    /// <exception cref="ActorDefinitionException">Its caller believes that it has one.</exception>
+    /// <summary>A command is about to be sent.</summary>
+    /// <exception cref="ActorDefinitionException">It comes through a decorator that was given a key.</exception>
     public static void RequireNoDroppedKey()
     {
         if (Called.Value is { } decorator) throw Refusal(decorator);
     }
+
+    /// <summary>Returns the object behind a guard, or else the object itself.</summary>
+    public static object? Behind(object? actor) => actor is KeyGuard guard ? guard._guarded : actor;
+
+    public override bool Equals(object? obj) => _guarded.Equals(Behind(obj));
+
+    public override int GetHashCode() => _guarded.GetHashCode();
+
+    public override string? ToString() => _guarded.ToString();
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {

@@ -209,10 +209,12 @@ public sealed class CallTests
             var keyed = new Decorator(async () =>
             {
                 await test.Actors.ListAsync<IPayer>().ToListAsync();
-                await real.Pay();
+                await real.WithIdempotencyKey(new IdempotencyKey("its own")).Pay();
             }).WithIdempotencyKey<IPayer>(key);
 
             await Assert.ThrowsAsync<ActorDefinitionException>(keyed.Pay);
+            await Assert.ThrowsAsync<ActorDefinitionException>(
+                () => new Decorator(real.Pay).WithIdempotencyKey<IPayer>(key).Pay());
             Assert.Throws<ActorDefinitionException>(() => new Decorator(real.Pay).WithIdempotencyKey(key));
             Assert.Empty(await test.Actors.ListAsync<IPayer>().ToListAsync());
             await real.Pay();
@@ -230,6 +232,16 @@ public sealed class CallTests
         await keyed.Pay();
 
         await Assert.ThrowsAsync<ActorRefusedException>(keyed.Pay);
+    }
+
+    [Fact]
+    public void An_actor_that_serves_as_a_fake_keeps_its_name_and_equality_with_an_idempotency_key()
+    {
+        IPayer fake = new Payer { Context = new ActorContext("a") };
+
+        var keyed = fake.WithIdempotencyKey(new IdempotencyKey("k"));
+
+        Assert.Equal(("a", true), (keyed.GetName(), keyed.Equals(fake)));
     }
 
     [Fact]
