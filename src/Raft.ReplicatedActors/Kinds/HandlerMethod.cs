@@ -12,6 +12,8 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     private readonly Type[] _others =
         declared is null ? [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)] : [];
 
+    private readonly Lazy<bool> _awaitsOnlyActors = new(() => UserCode.OrDefault(() => TaskOrigins.AreOnlyActors(method)));
+
     /// <inheritdoc cref="HandlerMethod" path="/param[@name='declared']/node()"/>
     public MethodInfo? Declared => declared;
 
@@ -31,6 +33,9 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
         .SelectMany(member => member?.GetCustomAttributes<ThrowsAttribute>() ?? []).Select(one => one.Exception);
 
     public bool IsAsynchronous => FollowsWait || IsTransaction || (ReturnsTask && !NeverWaits);
+
+    /// <summary>Whether its code shows that it learns nothing from outside by an await.</summary>
+    public bool AwaitsOnlyActors => _awaitsOnlyActors.Value;
 
     public bool IsTransaction => Find<TransactionAttribute>() is not null;
 

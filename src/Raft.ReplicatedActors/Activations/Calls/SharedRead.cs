@@ -15,8 +15,7 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery> begin)
 {
     /// <summary>
-    /// Notices when a task of a handler goes on elsewhere, as an HTTP request does. If that ends before the handler awaits it,
-    /// nothing is posted to the handler's context.
+    /// Notices when work that a handler has started goes on elsewhere, such as a service's worker or a filter's HTTP request.
     /// </summary>
     private static readonly AsyncLocal<SharedRead?> Flowing = new(change => change.CurrentValue?.EndOutsideContext());
 
@@ -33,8 +32,9 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
     public void End() => _isLinearizable = false;
 
     /// <summary>A handler that takes part starts. This lasts until the calling asynchronous method ends.</summary>
-    public void Enter()
+    public void Enter(HandlerJob job)
     {
+        if (!job.Handler.Method.AwaitsOnlyActors) End();
         if (SynchronizationContext.Current is { } runner)
             SynchronizationContext.SetSynchronizationContext(new Continuations(this, runner));
         Flowing.Value = this;

@@ -22,7 +22,7 @@ internal static class HandlerAmbience
     {
         var call = job.Call;
         RunningHandler.Current = job;
-        job.SharedRead?.Enter();
+        job.SharedRead?.Enter(job);
         RequestContext.Exchange(RequestValues.Parse(call.Request));
         Activity.Current = Spans.Start(SpanName, ActivityKind.Server, Spans.Context(caller))
             ?? (call.Link.Length > 0 ? Spans.StartLinked(SpanName, Spans.Context(new TraceParent(call.Link))) : null);

@@ -354,6 +354,9 @@ internal abstract class HandlerJob(
     {
         // Its timers must not act for whoever happens to call first.
         RequestContext.Clear();
+
+        // It may ask an outside service.
+        SharedRead?.End();
         (_isActivating, instance.Actor.HasUsedState) = (true, false);
         await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
         (_isActivating, instance.HasRunActivation) = (false, true);
