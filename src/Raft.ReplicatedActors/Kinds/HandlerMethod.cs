@@ -12,7 +12,7 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     private readonly Type[] _others =
         declared is null ? [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)] : [];
 
-    private readonly Lazy<bool> _awaitsOnlyActors = new(() => UserCode.OrDefault(() => TaskOrigins.AreOnlyActors(method)));
+    private readonly Lazy<bool> _usesOnlyActors = new(() => UserCode.OrDefault(() => HandlerInputs.AreOnlyActors(method)));
 
     /// <inheritdoc cref="HandlerMethod" path="/param[@name='declared']/node()"/>
     public MethodInfo? Declared => declared;
@@ -34,8 +34,8 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
 
     public bool IsAsynchronous => FollowsWait || IsTransaction || (ReturnsTask && !NeverWaits);
 
-    /// <summary>Whether its code shows that it learns nothing from outside by an await.</summary>
-    public bool AwaitsOnlyActors => _awaitsOnlyActors.Value;
+    /// <summary>Whether its code shows that it learns nothing from outside the actors.</summary>
+    public bool UsesOnlyActors => _usesOnlyActors.Value;
 
     public bool IsTransaction => Find<TransactionAttribute>() is not null;
 

@@ -75,7 +75,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         var job = new QueryJob(this, scheduler, call, lane.Key, found)
         {
             Pending = pending,
-            SharedRead = found.Handler is { IsAsynchronous: true, IsCommand: false } ? Share(pending) : null,
+            SharedRead = found.Handler is { IsAsynchronous: true, IsCommand: false } ? Share(pending) : SharedRead.Of(pending),
             Position = store.Events.EndOf(lane.Key),
             Version = store.Version,
             Origin = (++_jobs, store.Time),

@@ -2,6 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -14,15 +15,6 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// <param name="begin">Begins a query, on the turn.</param>
 internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery> begin)
 {
-    /// <summary>
-    /// Notices when work that a handler has started goes on elsewhere, such as a service's worker or a filter's HTTP request.
-    /// </summary>
-    private static readonly AsyncLocal<SharedRead?> Flowing = new(change => change.CurrentValue?.EndOutsideContext());
-
-    /// <summary>The one whose answer this thread is passing to a handler.</summary>
-    [ThreadStatic]
-    private static SharedRead? _answering;
-
     private volatile bool _isLinearizable = isLinearizable;
 
     /// <summary>Returns the one that has brought a query; null if a client has.</summary>
@@ -31,22 +23,15 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
     /// <summary>A handler reads elsewhere. What it sees there may follow from entries that this replica lacks.</summary>
     public void End() => _isLinearizable = false;
 
-    /// <summary>A handler that takes part starts. This lasts until the calling asynchronous method ends.</summary>
-    public void Enter(HandlerJob job)
+    /// <summary>A handler that reaches the outside may learn of a later write there, or serve a later request.</summary>
+    public void OnBeginning(HandlerMethod handler)
     {
-        if (!job.Handler.Method.AwaitsOnlyActors) End();
-        if (SynchronizationContext.Current is { } runner)
-            SynchronizationContext.SetSynchronizationContext(new Continuations(this, runner));
-        Flowing.Value = this;
+        if (!handler.UsesOnlyActors) End();
     }
-
-    /// <summary>The calling handler has ended, and others may go on with its shared read.</summary>
-    public static void Leave() => Flowing.Value = null;
 
     /// <summary>Asks the replica, or else whoever would answer a client.</summary>
     public async Task<Outcome> AskAsync(HandlerJob job, Call query, ReadConsistency consistency, CancellationToken stop)
     {
-        EndOutsideContext();
         var (sender, slot) = (job.Host.Calls(), job.Catalog.SlotOf(query.Kind, query.Name));
         var group = job.Host.Routes?.Owners.OwnerOf(slot) ?? Slot.FirstOwnerOf(slot);
         var isRecent = consistency == ReadConsistency.Stale || (_isLinearizable && consistency != ReadConsistency.Lease);
@@ -54,12 +39,6 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
             return outcome;
         End();
         return await sender.SendAsync(query, key: null, consistency, stop).ConfigureAwait(true);
-    }
-
-    /// <summary>Nothing shows what code outside the handler's context has waited for.</summary>
-    private void EndOutsideContext()
-    {
-        if (SynchronizationContext.Current is not Continuations own || own.Shared != this) End();
     }
 
     private async Task<Outcome?> AskHereAsync(HandlerJob job, Call query, CancellationToken stop)
@@ -90,47 +69,10 @@ internal sealed class SharedRead(bool isLinearizable, Action<Call, IPendingQuery
     {
         public SharedRead Shared => shared;
 
-        public void Answer(ReadOnlyMemory<byte> answer) => runner.Resume(() =>
-        {
-            var outcome = Outcomes.Parse(answer);
-            _answering = shared;
-            SetResult(outcome);
-            _answering = null;
-        });
+        public void Answer(ReadOnlyMemory<byte> answer) => runner.Resume(() => SetResult(Outcomes.Parse(answer)));
 
         public void Refuse(string why, byte[]? redirect) => Overload();
 
         public void Overload() => runner.Resume(() => SetResult(null));
-    }
-
-    /// <summary>
-    /// Ends the sharing if a handler goes on after anything but a shared query. It may have waited for an outside service that
-    /// has written, or for a request that began later.
-    /// </summary>
-    private sealed class Continuations(SharedRead shared, SynchronizationContext runner) : SynchronizationContext
-    {
-        public SharedRead Shared => shared;
-
-        public override void Post(SendOrPostCallback d, object? state)
-        {
-            if (_answering != shared) shared.End();
-            runner.Post(_ => Continue(d, state), state: null);
-        }
-
-        public override SynchronizationContext CreateCopy() => this;
-
-        private void Continue(SendOrPostCallback callback, object? state)
-        {
-            var outer = Current;
-            SetSynchronizationContext(this);
-            try
-            {
-                callback(state);
-            }
-            finally
-            {
-                SetSynchronizationContext(outer);
-            }
-        }
     }
 }

@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
-/// <summary>What flows with the code of a handler: its job, its shared read, its request context and its span.</summary>
+/// <summary>What flows with the code of a handler: its job, its request context and its span.</summary>
 internal static class HandlerAmbience
 {
     private const string SpanName = "raft.actor.handle";
@@ -22,7 +21,6 @@ internal static class HandlerAmbience
     {
         var call = job.Call;
         RunningHandler.Current = job;
-        job.SharedRead?.Enter(job);
         RequestContext.Exchange(RequestValues.Parse(call.Request));
         Activity.Current = Spans.Start(SpanName, ActivityKind.Server, Spans.Context(caller))
             ?? (call.Link.Length > 0 ? Spans.StartLinked(SpanName, Spans.Context(new TraceParent(call.Link))) : null);
@@ -33,6 +31,5 @@ internal static class HandlerAmbience
     {
         (Activity.Current, RunningHandler.Current) = (null, null);
         RequestContext.Clear();
-        SharedRead.Leave();
     }
 }

@@ -87,7 +87,7 @@ internal abstract class HandlerJob(
     /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
-    /// <summary>Null unless it is a query that may await others.</summary>
+    /// <summary>Null unless it is a query that may await others, or that another one awaits.</summary>
     public SharedRead? SharedRead { get; init; }
 
     /// <summary>The transaction that the job has begun, or is a part of.</summary>
@@ -218,6 +218,7 @@ internal abstract class HandlerJob(
             return null;
         }
 
+        SharedRead?.OnBeginning(Handler.Method);
         if (!IsImport && (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this)))
             return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
@@ -267,7 +268,7 @@ internal abstract class HandlerJob(
     public bool Owns(IActorClient client) =>
         scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
 
-    /// <summary>The application's client may be in a worker that the handler has started, and read for later requests.</summary>
+    /// <summary>The application's client may be in a worker that a filter has started, and read for later requests.</summary>
     public void OnCallThrough(IActorClient client)
     {
         if (client is ActorClient) SharedRead?.End();

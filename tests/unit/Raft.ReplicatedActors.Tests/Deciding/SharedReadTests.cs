@@ -1,13 +1,27 @@
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
 /// <summary>Queries that a query awaits in its own group.</summary>
-public sealed class SharedReadTests : WorkerTests
+public sealed class SharedReadTests : IActorFilter, IDisposable
 {
+    private readonly Bank _bank;
+
+    /// <summary>Runs once, in the filter of the outermost query.</summary>
+    private Action? _inFilter;
+
     public SharedReadTests()
-        : base(configure: actors => actors.Add<Surveyor>().Add<Activated>()) => Now(Get("bob").AskAsync(new Add(2)));
+    {
+        _bank = new Bank(
+            actors => actors.Add<Surveyor>().Add<Activated>().Add<Served>(),
+            decides: true,
+            filter: this,
+            services: new ServiceCollection().AddSingleton<Scripts>());
+        Assert.True(_bank.Actors.Get<Surveyor>("bob").AskAsync(new Add(2)).IsCompletedSuccessfully);
+    }
 
     /// <summary>What a surveyor does before it asks for the count.</summary>
     public enum First
@@ -17,97 +31,103 @@ public sealed class SharedReadTests : WorkerTests
         AskTwoAtOnce,
         AskOneThatReadsByLease,
         ReadByLease,
-        Yield,
-        RunScript,
+        AskOneWithAService,
     }
+
+    public void Dispose() => _bank.Dispose();
 
     [Theory]
     [InlineData(First.AskAnother)]
     [InlineData(First.AskTwoAtOnce)]
-    public void They_share_its_confirmation_at_any_depth_and_in_parallel(First first) => Assert.Equal((2, 1), Ask(first));
+    public void They_share_its_confirmation_at_any_depth_and_in_parallel(First first) =>
+        Assert.Equal((2, 1), Ask<Surveyor>(first));
 
     [Fact]
-    public void A_stale_query_has_no_confirmation_to_share() => Assert.Equal((2, 2), Ask(First.Nothing, ReadConsistency.Stale));
+    public void A_stale_query_has_no_confirmation_to_share() =>
+        Assert.Equal((2, 2), Ask<Surveyor>(consistency: ReadConsistency.Stale));
 
     [Fact]
     public void After_a_callee_has_read_elsewhere_they_need_their_own() =>
-        Assert.Equal((2, 4), Ask(First.AskOneThatReadsByLease));
+        Assert.Equal((2, 4), Ask<Surveyor>(First.AskOneThatReadsByLease));
 
     [Fact]
-    public void One_through_the_client_of_the_application_needs_its_own_because_it_may_serve_a_later_request() =>
-        Assert.Equal((2, 3), AskAfter(() => Get("bob").AskAsync(new GetCount())));
-
-    [Fact]
-    public void After_a_wait_for_anything_else_they_need_their_own() => Assert.Equal((2, 2), Ask(First.Yield));
-
-    [Fact]
-    public void Those_of_a_handler_that_may_await_the_outside_need_their_own_even_if_it_never_waits()
+    public void One_through_the_client_of_the_application_needs_its_own_because_it_may_serve_a_later_request()
     {
-        var count = Get("ann").AskAsync(new Look(Script(async (_, context) =>
-            $"{await context.Get<Worker>("bob").AskAsync(new GetCount())}")));
+        _inFilter = () => _bank.Actors.Get<Surveyor>("bob").AskAsync(new GetCount());
 
-        Assert.Equal(("2", 2), (Now(count), Node.Queries));
+        Assert.Equal((2, 3), Ask<Surveyor>());
     }
 
     [Fact]
-    public void After_an_activation_they_need_their_own() =>
-        Assert.Equal((2, 2), (Now(Bank.Actors.Get<Activated>("ann").AskAsync(new Survey(First.Nothing))), Node.Queries));
+    public void Those_of_a_handler_that_may_reach_the_outside_need_their_own() => Assert.Equal((2, 2), Ask<Served>());
 
     [Fact]
-    public void After_its_work_has_gone_on_elsewhere_they_need_their_own() => Assert.Equal((2, 2), AskAfter(() =>
-    {
-        var elsewhere = new Thread(() => { });
-        elsewhere.Start();
-        elsewhere.Join();
-    }));
+    public void After_a_synchronous_callee_may_have_reached_the_outside_they_need_their_own() =>
+        Assert.Equal((2, 2), Ask<Surveyor>(First.AskOneWithAService));
 
     [Fact]
-    public void One_that_is_asked_outside_the_synchronization_context_of_its_handler_needs_its_own() =>
-        Assert.Equal((2, 2), AskAfter(() => SynchronizationContext.SetSynchronizationContext(Node)));
+    public void After_an_activation_they_need_their_own() => Assert.Equal((2, 2), Ask<Activated>());
 
     [Fact]
     public void Once_a_snapshot_has_begun_to_replace_the_state_they_need_their_own()
     {
-        Assert.Equal((2, 1), AskAfter(() => { }));
+        _inFilter = () => _bank.Node.Post(() => _bank.Machine.RestoreFrom(_bank));
 
-        Assert.Equal((2, 3), AskAfter(() => Node.Post(() => Fixtures.MachineExtensions.RestoreFrom(Bank.Machine, Bank))));
+        Assert.Equal((2, 2), Ask<Surveyor>());
     }
 
-    private (int Count, int Queries) Ask(First first, ReadConsistency consistency = ReadConsistency.Linearizable) =>
-        (Now(Bank.Actors.Get<Surveyor>("ann").AskAsync(new Survey(first), consistency)), Node.Queries);
-
-    private (int Count, int Queries) AskAfter(Action script)
+    Task IActorFilter.OnIncomingAsync(ActorMessage message, Func<Task> proceed)
     {
-        Scripts.Synchronous = script;
-        return Ask(First.RunScript);
+        Interlocked.Exchange(ref _inFilter, null)?.Invoke();
+        return proceed();
+    }
+
+    private static Task<int> CountAsync(ActorContext context) => context.Get<Surveyor>("bob").AskAsync(new GetCount());
+
+    private (int Count, int Queries) Ask<TActor>(
+        First first = First.Nothing, ReadConsistency consistency = ReadConsistency.Linearizable)
+        where TActor : ReplicatedActor
+    {
+        var count = _bank.Actors.Get<TActor>("ann").AskAsync(new Survey(first), consistency);
+        Assert.True(count.IsCompleted);
+        return (count.GetAwaiter().GetResult(), _bank.Node.Queries);
     }
 
     public sealed record Survey(First First) : IQuery<int>;
 
-    public sealed class Surveyor(Scripts scripts) : ReplicatedActor<int>
+    public sealed class Surveyor : ReplicatedActor<int>
     {
+        public int Handle(Add add) => State += add.Count;
+
+        public int Handle(GetCount query) => State;
+
         public async Task<int> Handle(Survey survey, ActorContext context)
         {
-            var (bob, other) = (context.Get<Worker>("bob"), context.Get<Surveyor>("cat"));
-            if (survey.First == First.Yield) await Task.Yield();
-            if (survey.First == First.RunScript) scripts.Synchronous();
+            var other = context.Get<Surveyor>("cat");
             await (survey.First switch
             {
                 First.AskAnother => other.AskAsync(new Survey(First.Nothing)),
-                First.AskTwoAtOnce => Task.WhenAll(bob.AskAsync(new GetCount()), bob.AskAsync(new GetCount())),
+                First.AskTwoAtOnce => Task.WhenAll(CountAsync(context), CountAsync(context)),
                 First.AskOneThatReadsByLease => other.AskAsync(new Survey(First.ReadByLease)),
-                First.ReadByLease => bob.AskAsync(new GetCount(), ReadConsistency.Lease),
+                First.ReadByLease => other.AskAsync(new GetCount(), ReadConsistency.Lease),
+                First.AskOneWithAService => context.Get<Served>("cat").AskAsync(new GetCount()),
                 _ => Task.CompletedTask,
             });
-            return await bob.AskAsync(new GetCount());
+            return State + await CountAsync(context);
         }
     }
 
     public sealed class Activated : ReplicatedActor<int>
     {
-        public async Task<int> Handle(Survey survey, ActorContext context) =>
-            State + await context.Get<Worker>("bob").AskAsync(new GetCount());
+        public async Task<int> Handle(Survey survey, ActorContext context) => State + await CountAsync(context);
 
         protected override Task OnActivateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    public sealed class Served(Scripts service) : ReplicatedActor<int>
+    {
+        public int Handle(GetCount query) => service.Seen.Count;
+
+        public async Task<int> Handle(Survey survey, ActorContext context) => service.Seen.Count + await CountAsync(context);
     }
 }

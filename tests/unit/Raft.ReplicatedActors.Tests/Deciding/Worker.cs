@@ -36,8 +36,6 @@ public sealed class Scripts
 {
     public Dictionary<string, Func<WorkerState, ActorContext, Task<string>>> ByName { get; } = [];
 
-    public Action Synchronous { get; set; } = () => { };
-
     public List<string> Seen { get; } = [];
 
     /// <summary>Returns a group that decides, with accounts and workers. Workers are placed by what precedes a slash.</summary>
@@ -103,8 +101,7 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
 /// <summary>Tests of a group with workers. Nothing runs beside the test, so an incomplete task waits for the test.</summary>
 public abstract class WorkerTests : IDisposable
 {
-    private protected WorkerTests(bool isArchived = false, Action<ReplicatedActorsOptions>? configure = null) =>
-        Bank = Scripts.NewBank(configure, isArchived: isArchived);
+    private protected WorkerTests(bool isArchived = false) => Bank = Scripts.NewBank(isArchived: isArchived);
 
     protected Scripts Scripts { get; } = new();
 
