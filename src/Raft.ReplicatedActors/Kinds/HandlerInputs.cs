@@ -21,6 +21,8 @@ internal static class HandlerInputs
         "System.Text", "System.Threading", "Microsoft.Extensions.Logging",
     ];
 
+    private static readonly Type[] OfProcess = [typeof(AppContext), typeof(AppDomain), typeof(Console), typeof(Environment)];
+
     /// <summary>Whether its code proves that it uses only its arguments, its state, the clock and other actors.</summary>
     public static bool AreOnlyActors(MethodInfo handler) => AreOnlyActors(handler, []);
 
@@ -44,13 +46,13 @@ internal static class HandlerInputs
         if (owner.Name.StartsWith('<') || IsKnown(owner) || type == typeof(TimeProvider) || type.IsAssignableTo(typeof(ILogger)))
             return true;
         return field.IsStatic
-            ? field.IsInitOnly && Immutability.IsDeep(type.GetElementType() ?? type)
+            ? field.IsInitOnly && (type.IsSealed || Immutability.IsCollection(type)) && Immutability.IsDeep(type)
             : !owner.IsAssignableTo(typeof(ReplicatedActor)) || StateAliases.HoldsNothing(type);
     }
 
     private static bool IsKnown(Type owner) => owner.Assembly == typeof(IActor).Assembly || owner.IsArray
         || (owner.IsInterface && owner.IsAssignableTo(typeof(IActor)))
-        || (owner.Namespace is { } name
+        || (owner.Namespace is { } name && !OfProcess.Contains(owner)
             && (name == "System" || Array.Exists(Computing, part => name.StartsWith(part, StringComparison.Ordinal))));
 
     /// <summary>A derived actor may override a method with one that uses its services.</summary>

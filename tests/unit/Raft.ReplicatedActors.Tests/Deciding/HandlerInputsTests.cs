@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Raft.ReplicatedActors.Kinds;
@@ -25,7 +26,7 @@ public sealed class HandlerInputsTests
 
     public sealed class Closed(ILogger<Closed> log, TimeProvider time) : ReplicatedActor<List<Note>>
     {
-        private static readonly string[] Names = ["ann", "bob"];
+        private static readonly ImmutableArray<string> Names = ["ann", "bob"];
 
         public async Task<int> ByLinq() => (await Task.WhenAll(Names.Select(CountAsync))).Sum();
 
@@ -45,6 +46,8 @@ public sealed class HandlerInputsTests
     public class Open(IServiceProvider services, Func<int> ask) : ReplicatedActor<string>
     {
         private static readonly ConcurrentDictionary<string, int> Cache = new();
+        private static readonly long[] Counts = [0];
+        private static readonly object Anything = new();
 
         private static int Latest { get; set; }
 
@@ -53,6 +56,12 @@ public sealed class HandlerInputsTests
         public Task<int> ByAFunctionInALambda() => Task.Run(() => State.Length + ask());
 
         public int ByAStaticCache() => Cache[State];
+
+        public long ByAStaticArray() => Counts[State.Length];
+
+        public string ByAStaticObject() => $"{State} {Anything}";
+
+        public string? ByTheEnvironment() => Environment.GetEnvironmentVariable(State);
 
         public int ByAStaticValue() => Latest += State.Length;
 
