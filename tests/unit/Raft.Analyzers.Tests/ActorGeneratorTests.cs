@@ -193,6 +193,17 @@ public sealed class ActorGeneratorTests
                 tree => tree.ToString().Contains("ActorClass(typeof(global::C), \"Go\")", StringComparison.Ordinal)));
 
     [Fact]
+    public async Task An_undo_is_not_reported_if_the_interface_declares_the_transaction() => Assert.Empty(
+        await ProblemsAsync(Generate("""
+            interface IAccount : IActor { Task Add(int sum); }
+            interface IAtm : IActor { [Transaction] Task Pay(IAccount payer); }
+            class Atm : ReplicatedActor<int>, IAtm
+            {
+                public async Task Pay(IAccount payer) { try { await payer.Add(-1); } catch { await payer.Add(1); } }
+            }
+            """)));
+
+    [Fact]
     public void An_override_that_waits_counts_instead_of_its_base() => Assert.Contains(
         Generate("""
             interface I : IActor { Task Go(); }
