@@ -169,11 +169,14 @@ internal sealed class Transaction(ActorJob root, string key)
 
         if (!isDone) Changes.Clear();
         if (!isDone) TimerJobs.Clear();
+
+        // A field of any of its actors may hold what a call has answered, or say that the work is done.
+        var isUndone = Yields || (!isDone && _changed.Count > 0);
         foreach (var held in Held)
         {
             (held.Holder, held.MustSettle) = (null, true);
             held.Unsettled++;
-            held.IsSpoiled |= !isDone && _changed.Contains(held);
+            held.IsSpoiled |= isUndone;
             held.Running?.Abandon(Ended);
         }
     }
