@@ -147,6 +147,9 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>The state that was read last for a query, and its bytes; null unless that state is immutable.</summary>
     public (ReadOnlyMemory<byte> Bytes, object State)? Loaded { get; set; }
 
+    /// <summary>The members of that state; null until a query that may use a mapper gets it.</summary>
+    public MemberSnapshot? Members { get; set; }
+
     /// <summary>Whether a handler has succeeded with it, so that its activation counts.</summary>
     public bool IsActivated { get; set; }
 

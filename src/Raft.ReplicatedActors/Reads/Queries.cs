@@ -138,6 +138,9 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         Queries queries, HandlerScheduler scheduler, Call call, string key, (ActorKind, MessageHandler)? found)
         : HandlerJob(scheduler, call, key, found)
     {
+        /// <summary>Null unless later queries get the same state, and this one may pass it to code that is not known.</summary>
+        private MemberSnapshot? _members;
+
         public required IPendingQuery Pending { get; init; }
 
         /// <summary>The position among the actor's events of the state that the handler sees.</summary>
@@ -146,7 +149,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>Returns the query's number on this replica, and the log time of the state.</summary>
         public (long Number, TimeSpan Time) Origin { get; init; }
 
-        /// <summary>Whether the handler has succeeded, and left the collections in the actor's fields as they were.</summary>
+        /// <summary>Whether the handler has succeeded, and changed neither a shared state nor a field's collection.</summary>
         public bool IsReusable { get; private set; }
 
         public override bool RunsOnlyFilters => Handler is OwnHandler or { IsCommand: true };
@@ -156,7 +159,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
         {
-            IsReusable = true;
+            IsReusable = _members is not { IsCurrent: false };
             if (actor.RequireUnchangedFields is { } check)
             {
                 actor.OnChangedField = _ => IsReusable = false;
@@ -174,11 +177,18 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
             // Commands have another object, so they can't clear what a query has cached in this one.
             if (Kind.Factory.CanRemember(Host.Services)) instance.FilledFrom = state;
-            if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && RuntimeHelpers.Equals(value, actor.CurrentState))
-                return;
-            base.Load(instance, stored);
-            var codec = StateCodec.Of(Scheduler.Catalog.Codec);
-            instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
+            if (instance.Loaded is not var (bytes, value) || !bytes.Equals(state)
+                || !RuntimeHelpers.Equals(value, actor.CurrentState))
+            {
+                base.Load(instance, stored);
+                var codec = StateCodec.Of(Scheduler.Catalog.Codec);
+                instance.Members = null;
+                instance.Loaded =
+                    actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
+            }
+
+            if (instance.Loaded is var (_, shared) && !Handler.Method.UsesOnlyActors)
+                _members = instance.Members ??= new MemberSnapshot(shared);
         }
 
         protected override void End(Handled handled, ActorInstance? instance)

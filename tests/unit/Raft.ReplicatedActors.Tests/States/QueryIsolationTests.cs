@@ -45,6 +45,33 @@ public sealed class QueryIsolationTests
         Assert.Equal("1, new", await ledger.AskAsync(new Look("nothing")));
     }
 
+    [Theory]
+    [InlineData("state")]
+    [InlineData("element")]
+    public async Task A_query_does_not_see_an_init_only_member_that_a_mapper_has_set(string target)
+    {
+        using var bank = NewBank<Ledger>(isJson: true);
+        var ledger = bank.Actors.Get<Ledger>("ann");
+        await ledger.TellAsync(new Create());
+
+        Assert.NotEqual("opened", await ledger.AskAsync(new Map(target)));
+
+        Assert.Equal("opened", await ledger.AskAsync(new Map("nothing")));
+    }
+
+    [Fact]
+    public async Task A_state_that_a_mapper_has_left_alone_is_not_read_again()
+    {
+        using var bank = NewBank<Ledger>(isJson: true);
+        var ledger = bank.Actors.Get<Ledger>("ann");
+        await ledger.TellAsync(new Create());
+        await ledger.AskAsync(new Look("nothing"));
+
+        await ledger.AskAsync(new Map("nothing"));
+
+        Assert.Equal("1, known", await ledger.AskAsync(new Look("nothing")));
+    }
+
     [Fact]
     public async Task A_query_does_not_see_a_change_that_the_bytes_of_the_state_would_not_show()
     {
@@ -76,6 +103,8 @@ public sealed class QueryIsolationTests
     public sealed record Create : ICommand;
 
     public sealed record Look(string Mistake) : IQuery<string>;
+
+    public sealed record Map(string Target) : IQuery<string>;
 
     public sealed class Tally
     {
@@ -129,6 +158,14 @@ public sealed class QueryIsolationTests
             if (look.Mistake == "assign") State = NewState();
             _last = State;
             return answer;
+        }
+
+        public string Handle(Map map)
+        {
+            if (map.Target == "element") typeof(Entry).GetProperty(nameof(Entry.Text))!.SetValue(State.Entries[0], "mapped");
+            if (map.Target == "state")
+                typeof(LedgerState).GetProperty(nameof(LedgerState.Entries))!.SetValue(State, ImmutableList<Entry>.Empty);
+            return string.Concat(State.Entries.Select(entry => entry.Text));
         }
 
         protected override LedgerState NewState() => new([]);
