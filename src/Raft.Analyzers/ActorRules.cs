@@ -33,6 +33,11 @@ internal static class ActorRules
         "A stored type holds a comparer that can't be stored",
         "{0} would lose this comparer; use a StringComparer, or a class of collection whose constructor sets the comparer");
 
+    public static readonly DiagnosticDescriptor Shared = New(
+        "RAFT026",
+        "The states of several actors share a mutable object",
+        "Each actor would store what the others have changed in {0}; create a new object, or use an immutable type");
+
     private static DiagnosticDescriptor New(string id, string title, string message) => new(
         id,
         title,

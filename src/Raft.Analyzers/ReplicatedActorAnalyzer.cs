@@ -17,7 +17,7 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [ActorRules.Field, ActorRules.Member, ActorRules.Untyped, ActorRules.Derived, ActorRules.Comparer];
+        [ActorRules.Field, ActorRules.Member, ActorRules.Untyped, ActorRules.Derived, ActorRules.Comparer, ActorRules.Shared];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -28,7 +28,7 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         {
             if (compilation.Compilation.GetTypeByMetadataName(Actor) is not { } actor) return;
             var actors = new ConcurrentBag<(INamedTypeSymbol Class, ITypeSymbol State)>();
-            var facts = new ProgramFacts();
+            var (facts, shared) = (new ProgramFacts(), new SharedObjects());
             compilation.RegisterSymbolAction(
                 found =>
                 {
@@ -38,12 +38,16 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
                 },
                 SymbolKind.NamedType);
             compilation.RegisterOperationAction(found => facts.Add(found.Operation, found.ContainingSymbol), ProgramFacts.Kinds);
-            compilation.RegisterCompilationEndAction(end => Examine(end, [.. actors], facts));
+            compilation.RegisterOperationAction(use => shared.Add(use.Operation, use.ContainingSymbol), SharedObjects.Kinds);
+            compilation.RegisterCompilationEndAction(end => Examine(end, [.. actors], facts, shared));
         });
     }
 
     private static void Examine(
-        CompilationAnalysisContext context, (INamedTypeSymbol Class, ITypeSymbol State)[] actors, ProgramFacts facts)
+        CompilationAnalysisContext context,
+        (INamedTypeSymbol Class, ITypeSymbol State)[] actors,
+        ProgramFacts facts,
+        SharedObjects shared)
     {
         // Several classes may inherit one member.
         var reported = new HashSet<(string, Location, string)>();
@@ -59,6 +63,8 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
                 Report(ActorRules.Field, member.Locations[0], [member.FullName()]);
         }
 
+        foreach (var use in shared.In(actors.Select(actor => actor.State)))
+            Report(ActorRules.Shared, use.Syntax.GetLocation(), [use.Member.FullName()]);
         if (facts.HasOwnCodec) return;
         var stored = new StoredTypes(facts, Report);
         foreach (var (_, state) in actors) stored.Examine(state);

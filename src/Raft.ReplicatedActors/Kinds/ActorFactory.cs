@@ -52,9 +52,6 @@ internal sealed class ActorFactory
 
     public StateAliases Aliases => field ??= new(StateType);
 
-    /// <summary>Null if new actors share nothing, and before <see cref="Try"/>.</summary>
-    public SharedDefaults? SharedDefaults { get; private set; }
-
     /// <summary>Whether a service in the constructor belongs to one object, and so may hold what a command has begun.</summary>
     public bool HasOwnServices(IServiceProvider? services) => OwnServices(services).Length > 0;
 
@@ -84,18 +81,15 @@ internal sealed class ActorFactory
         }
     }
 
-    /// <summary>Creates two actors and their states, so that what is missing or shared is noticed at the start.</summary>
+    /// <summary>Creates an actor and its state, so that what is missing is noticed at the start.</summary>
     /// <exception cref="ActorDefinitionException">A service is missing, or the state can't be created.</exception>
     public void Try(IServiceProvider? services)
     {
-        ActorInstance? instance = null, other = null;
+        ActorInstance? instance = null;
         try
         {
             instance = Create(services);
             instance.Actor.RequireState();
-            other = Create(services);
-            other.Actor.RequireState();
-            SharedDefaults = SharedDefaults.Of(instance.Actor, other.Actor);
             _ = OwnServices(services);
         }
         catch (InvalidOperationException e) when (instance is null)
@@ -105,7 +99,6 @@ internal sealed class ActorFactory
         finally
         {
             _ = instance?.EndAsync(static (_, _) => { });
-            _ = other?.EndAsync(static (_, _) => { });
         }
     }
 

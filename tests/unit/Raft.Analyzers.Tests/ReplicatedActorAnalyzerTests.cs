@@ -11,6 +11,10 @@ public sealed class ReplicatedActorAnalyzerTests
 {
     private const string Reversed = "Comparer<int>.Create((a, b) => b - a)";
 
+    private const string Empty = "public static readonly CartState Empty = new();";
+    private const string Items = "public List<int> Items { get; set; }";
+    private const string First = "protected override CartState NewState() =>";
+
     private static readonly ImmutableArray<MetadataReference> References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
@@ -55,6 +59,34 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("public object Any;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
     [InlineData("public StoredList<Shape> All { get; } = [];", "void Do() => State.All.Add(new Circle(1));")]
     public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
+
+    [Theory]
+    [InlineData($"{Empty} {Items}", $"{First} CartState.Empty;")]
+    [InlineData($"{Empty} {Items}", "void Do() => State ??= CartState.Empty;")]
+    [InlineData($"static readonly List<int> None = []; {Items} = None;", "")]
+    [InlineData(Items, $"static List<int> None {{ get; }} = []; {First} new() {{ Items = None }};")]
+    [InlineData(Items, $"readonly CartState _options = new(); {First} new() {{ Items = _options.Items }};")]
+    [InlineData("static Dictionary<int, List<int>> All = []; public Dictionary<int, List<int>> Own { get; } = new(All);", "")]
+    [InlineData("static int[][] All = []; public List<int[]> Own { get; } = [.. All];", "")]
+    [InlineData("public record Row(List<int> All, int N); static Row One; public Row Own { get; } = One with { N = 1 };", "")]
+    [InlineData("public record Row(List<int> All); static List<int> None = []; public Row Own { get; } = new(None);", "")]
+    public async Task A_mutable_object_that_all_actors_would_share_is_reported(string state, string actor) => Assert.StartsWith(
+        "RAFT026: Each actor would store what the others have changed in Cart",
+        Assert.Single(await WarningsAsync(state, actor)),
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData($"{Empty} public IReadOnlyList<int> Items {{ get; init; }}", $"{First} CartState.Empty;")]
+    [InlineData($"public static CartState Empty => new(); {Items}", $"{First} CartState.Empty;")]
+    [InlineData("static readonly List<int> None = []; public IReadOnlyList<int> Items { get; } = None;", "")]
+    [InlineData($"static readonly List<int> Some = [1]; {Items} = new(Some);", "")]
+    [InlineData($"static readonly List<int> Some = [1]; {Items} = [.. Some];", "")]
+    [InlineData("public record Row(List<int> All); static Row One; public Row Own { get; } = One with { All = [] };", "")]
+    [InlineData("public string Name { get; set; } = string.Empty; public DateTime At { get; set; } = DateTime.MinValue;", "")]
+    [InlineData("static List<int> None = []; [JsonIgnore] public List<int> Own { get; } = None;", "")]
+    [InlineData("", "record Answer(List<int> All); static List<int> None = []; Answer Do() => new(None);")]
+    public async Task One_that_is_copied_or_cannot_change_is_not(string state, string actor) =>
+        Assert.Empty(await WarningsAsync(state, actor));
 
     [Fact]
     public async Task Only_a_handler_is_spared_the_advice_to_be_static() => Assert.Equal(

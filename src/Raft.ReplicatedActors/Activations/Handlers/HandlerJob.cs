@@ -44,7 +44,6 @@ internal abstract class HandlerJob(
     private RowSession? _rows;
     private ActorInstance? _given;
     private ActorContext? _context;
-    private SharedDefaults? _defaults;
     private volatile bool _isActivating;
     private volatile ActorDefinitionException? _droppedCall;
     private bool _hasReportedLate;
@@ -387,7 +386,6 @@ internal abstract class HandlerJob(
             instance = null;
         }
 
-        if (Before is null && !IsImport) _defaults = Kind.Factory.SharedDefaults?.Begin();
         instance ??= Kind.Factory.Create(scheduler.Host.Services);
         instance.Actor.Enter(this);
         try
@@ -411,7 +409,6 @@ internal abstract class HandlerJob(
 
     private void Return(Handled handled, ActorInstance? instance)
     {
-        if (_defaults?.End() is { } mistake) handled = HandlerFailure.Of(this, mistake);
         if (!IsAbandoned) instance?.Actor.Enter(null);
         var next = instance is null || IsAbandoned || IsImport ? null
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
