@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -11,25 +12,45 @@ namespace Raft.ReplicatedActors.Kinds;
 /// </summary>
 internal sealed class MemberSnapshot
 {
-    private static readonly ConcurrentDictionary<Type, FieldInfo[]> FieldsOfType = new();
+    private static readonly ConcurrentDictionary<Type, Layout?> Layouts = new();
 
     private readonly List<(object Owner, FieldInfo Field, object? Value)> _members = [];
-    private readonly bool _isWhole;
 
     public MemberSnapshot(object state)
     {
-        foreach (var part in StateAliases.PartsOf(state, out _isWhole))
+        var (seen, open) = (new HashSet<object>(ReferenceEqualityComparer.Instance), new Stack<object?>([state]));
+        while (open.TryPop(out var part))
         {
-            foreach (var field in FieldsOfType.GetOrAdd(part.GetType(), SettableIn))
-                _members.Add((part, field, field.GetValue(part)));
+            if (part is null || Layouts.GetOrAdd(part.GetType(), LayoutOf) is not { } layout) continue;
+            if (layout.IsSettable && !seen.Add(part)) continue;
+            foreach (var (field, leadsOn) in layout.Fields)
+            {
+                var value = field.GetValue(part);
+                if (layout.IsSettable) _members.Add((part, field, value));
+                if (leadsOn) open.Push(value);
+            }
+
+            if (!layout.IsCollection) continue;
+            foreach (var element in (IEnumerable)part) open.Push(element);
         }
     }
 
-    /// <summary>Whether each member is known to have the value that it had.</summary>
-    public bool IsCurrent =>
-        _isWhole && _members.TrueForAll(one => RuntimeHelpers.Equals(one.Field.GetValue(one.Owner), one.Value));
+    /// <summary>Whether each member has the value that it had.</summary>
+    public bool IsCurrent => _members.TrueForAll(one => RuntimeHelpers.Equals(one.Field.GetValue(one.Owner), one.Value));
 
-    /// <summary>A struct changes only with the field that holds it.</summary>
-    private static FieldInfo[] SettableIn(Type type) =>
-        type.IsValueType ? [] : [.. Fields.Of(type).Where(field => !Fields.IsOfDotNet(field.DeclaringType!))];
+    /// <summary>Null for a type that holds nothing to set. A struct changes only with the field that holds it.</summary>
+    private static Layout? LayoutOf(Type type)
+    {
+        if (StateAliases.HoldsNothing(type)) return null;
+        if (type.IsArray || (!type.IsValueType && Immutability.IsCollection(type)))
+        {
+            Type[] elements = type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
+            return elements is [_, ..] && Array.TrueForAll(elements, StateAliases.HoldsNothing) ? null : new([], false, true);
+        }
+
+        var fields = Fields.Of(type).Select(field => (field, !StateAliases.HoldsNothing(field.FieldType)));
+        return new([.. fields], IsSettable: !type.IsValueType, IsCollection: false);
+    }
+
+    private sealed record Layout((FieldInfo Field, bool LeadsOn)[] Fields, bool IsSettable, bool IsCollection);
 }

@@ -36,11 +36,8 @@ internal sealed class StateAliases(Type state)
         if (fields.Length == 0 || _parts.Length == 0) return false;
         var held = Reach([.. fields.Select(field => field.GetValue(actor))], MaxHeld, out var isWhole);
         held.RemoveWhere(one => one is Array { Length: 0 } || !_parts.Any(part => part.IsInstanceOfType(one)));
-        return !isWhole || (held.Count > 0 && (PartsOf(actor.CurrentState, out isWhole).Overlaps(held) || !isWhole));
+        return !isWhole || (held.Count > 0 && (Reach([actor.CurrentState], MaxParts, out isWhole).Overlaps(held) || !isWhole));
     }
-
-    /// <summary>Returns the objects of a state, or as many as can be looked at.</summary>
-    public static HashSet<object> PartsOf(object? state, out bool isWhole) => Reach([state], MaxParts, out isWhole);
 
     /// <summary>Whether a value of this type has no part that can change.</summary>
     public static bool HoldsNothing(Type type) => type.IsPrimitive || type.IsPointer

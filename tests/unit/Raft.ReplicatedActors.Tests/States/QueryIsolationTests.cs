@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
@@ -57,6 +59,28 @@ public sealed class QueryIsolationTests
         Assert.NotEqual("opened", await ledger.AskAsync(new Map(target)));
 
         Assert.Equal("opened", await ledger.AskAsync(new Map("nothing")));
+    }
+
+    [Fact]
+    public void A_change_is_noticed_in_any_immutable_collection()
+    {
+        Func<Entry, object>[] holders =
+        [
+            entry => ImmutableArray.Create(entry),
+            entry => ImmutableDictionary<int, (int, Entry)>.Empty.Add(1, (1, entry)),
+            entry => ImmutableSortedDictionary<string, ImmutableQueue<Entry>>.Empty.Add("a", [entry]),
+            entry => new Dictionary<string, Entry> { ["a"] = entry }.ToFrozenDictionary(),
+        ];
+        Assert.All(holders, hold =>
+        {
+            var entry = new Entry("opened", DateTimeOffset.UnixEpoch);
+            var members = new MemberSnapshot(new Holder<object>(hold(entry)));
+            Assert.True(members.IsCurrent);
+
+            typeof(Entry).GetProperty(nameof(Entry.Time))!.SetValue(entry, value: null);
+
+            Assert.False(members.IsCurrent);
+        });
     }
 
     [Fact]
