@@ -22,6 +22,9 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
     private TimeSpan _backoff;
     private bool _hasTicked;
 
+    /// <summary>When the next tick comes, by the clock of the turns; null until that is known.</summary>
+    private TimeSpan? _due;
+
     public bool IsStopped { get; private set; }
 
     /// <summary>The handler of a timer that calls a method; null if the catalog has it.</summary>
@@ -60,6 +63,8 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
         var pause = !_hasTicked ? change.DueTime ?? change.Period
             : hasFailed && _backoff > change.Period ? _backoff
             : change.Period;
+        if (!_hasTicked && _due - scheduler.Turns.Now is { } rest && rest < pause) pause = rest > TimeSpan.Zero ? rest : default;
+        _due = scheduler.Turns.Now + pause;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
         if (IsStopped || change.Period == TimeSpan.Zero) return;
         if (change.Period > TimeSpan.Zero || !_hasTicked) _scheduled = scheduler.Turns.Schedule(pause, Tick);
@@ -73,7 +78,11 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
         {
             if (timers.Remove(one.Name, out var former)) former.Stop();
             if (one.Call is null) continue;
-            if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Sequencer, job.Scheduler, one)).Await();
+
+            // Timers outlive objects. One that each new object put off might never tick.
+            var timer = new ActivationTimer(job.Sequencer, job.Scheduler, one);
+            if (one.IsOfActivation) timer._due = former?._due;
+            if (timers.Count < MaxPerActor) (timers[one.Name] = timer).Await();
             else job.Scheduler.LogLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
         }
     }
@@ -110,4 +119,7 @@ internal sealed record TimerChange(string Name, TimeSpan Period, Call? Call)
 
     /// <inheritdoc cref="ActivationTimer.Handler"/>
     public MessageHandler? Handler { get; init; }
+
+    /// <inheritdoc cref="Decisions.WrittenAction.IsOfActivation"/>
+    public bool IsOfActivation { get; init; }
 }

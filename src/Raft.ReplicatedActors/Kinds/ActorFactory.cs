@@ -171,6 +171,9 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>Whether it has passed its activation, and has a hook for its end.</summary>
     public bool NeedsDeactivation { get; set; }
 
+    /// <summary>The key of its actor, once it has been activated for commands; otherwise null.</summary>
+    public string? Key { get; set; }
+
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
     public bool IsDisposable => NeedsDeactivation || scope is not null || Actor is IDisposable or IAsyncDisposable;
 

@@ -105,8 +105,12 @@ internal static class Changes
                 break;
             case TellActor when written.IsSent: break;
             case StartTimer start:
-                (job.TimerChanges ??= []).Add(
-                    new TimerChange(start.Timer, start.Period, own) { DueTime = start.DueTime, Handler = written.TimerHandler });
+                (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, own)
+                {
+                    DueTime = start.DueTime,
+                    Handler = written.TimerHandler,
+                    IsOfActivation = written.IsOfActivation,
+                });
                 break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;

@@ -18,7 +18,7 @@ internal sealed class WrittenAction : RecordedAction
     public WrittenAction(HandlerJob job, ActorAction action)
         : base(action)
     {
-        var catalog = job.Catalog;
+        (var catalog, IsOfActivation) = (job.Catalog, job.IsActivating);
         Call Own(ICommand message) => job.Kind.CallOf(catalog.Codec, job.Call.Name, message, isQualified: true);
         switch (action)
         {
@@ -43,6 +43,9 @@ internal sealed class WrittenAction : RecordedAction
         if (Effect is not null) Accept(job, Effect);
         foreach (var message in ToSubscribers ?? []) Accept(job, message.Effect);
     }
+
+    /// <summary>Whether <c>OnActivateAsync</c> has asked for it.</summary>
+    public bool IsOfActivation { get; }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>
     public ActorEffect? Effect { get; }

@@ -189,8 +189,8 @@ internal abstract class HandlerJob(
         }
     }
 
-    /// <summary>Whether the handler, or a filter around it, may await.</summary>
-    public bool MayAwait => Handler.IsAsynchronous || !scheduler.Host.Filters.IsEmpty;
+    /// <summary>Whether the handler, a filter around it, or its wait for the actor's former object may await.</summary>
+    public bool MayAwait => Handler.IsAsynchronous || !scheduler.Host.Filters.IsEmpty || FollowsDeactivation;
 
     /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
     public Activity? Span { get; private set; }
@@ -200,6 +200,8 @@ internal abstract class HandlerJob(
 
     /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
     protected virtual bool MayDelete => false;
+
+    private bool FollowsDeactivation => !IsQuery && Kind.Factory.Hooks is { HasActivation: true, HasDeactivation: true };
 
     /// <summary>Gives the job what it works on, before it starts.</summary>
     /// <param name="before">The actor; null if it does not exist.</param>
@@ -353,6 +355,12 @@ internal abstract class HandlerJob(
 
     private async Task RunActivationAsync(ActorInstance instance)
     {
+        if (FollowsDeactivation)
+        {
+            await scheduler.Deactivations.WaitAsync(this).ConfigureAwait(true);
+            instance.Key = key;
+        }
+
         // Its timers must not act for whoever happens to call first.
         RequestContext.Clear();
 

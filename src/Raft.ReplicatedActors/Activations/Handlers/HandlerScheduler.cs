@@ -35,6 +35,8 @@ internal sealed class HandlerScheduler(
 
     public Transfers Transfers { get; } = new(turns);
 
+    public Deactivations Deactivations { get; } = new();
+
     /// <summary>Thread-safe.</summary>
     public bool IsStopped => _isStopped;
 
@@ -99,7 +101,17 @@ internal sealed class HandlerScheduler(
         _running.Clear();
     }
 
-    private void EndElsewhere(ActorInstance instance) => host.Runner.Resume(() => _ = instance.EndAsync(onFailure));
+    private void EndElsewhere(ActorInstance instance)
+    {
+        var onEnded = instance.Key is { } key ? Deactivations.Begin(key) : null;
+        host.Runner.Resume(() => _ = EndAsync());
+
+        async Task EndAsync()
+        {
+            await instance.EndAsync(onFailure).ConfigureAwait(true);
+            onEnded?.Invoke();
+        }
+    }
 
     private IDisposable SetTimer()
     {

@@ -1,0 +1,88 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Simulation;
+
+namespace Raft.Hosting.Tests.Typed;
+
+/// <summary>An actor goes on as before when an undone transaction has replaced its object.</summary>
+public sealed class ReplacedObjectTests
+{
+    public interface IMeter : IActor
+    {
+        [Transaction]
+        Task Refuse();
+
+        Task<int> Ticks();
+    }
+
+    [Fact]
+    public void The_new_object_does_not_put_off_the_timer_of_the_former_one() => Host(closing: TimeSpan.Zero).Test(async test =>
+    {
+        var meter = test.Actors.Get<IMeter>("a");
+        await meter.Ticks();
+        for (var end = test.UtcNow.AddSeconds(10.5); test.UtcNow < end;)
+        {
+            await meter.Ticks();
+            await Assert.ThrowsAsync<ActorRefusedException>(meter.Refuse);
+            await test.AdvanceAsync(TimeSpan.FromSeconds(0.3));
+        }
+
+        Assert.Equal(5, await meter.Ticks());
+    });
+
+    [Fact]
+    public void It_is_activated_when_the_former_one_has_ended() => Host(TimeSpan.FromSeconds(1)).Test(async test =>
+    {
+        var meter = test.Actors.Get<IMeter>("a");
+        await Assert.ThrowsAsync<ActorRefusedException>(meter.Refuse);
+        var refused = test.UtcNow;
+
+        await meter.Ticks();
+
+        Assert.InRange((test.UtcNow - refused).TotalSeconds, 0.5, 1.5);
+    });
+
+    [Fact]
+    public void It_does_not_wait_long_for_one_that_hangs() => Host(TimeSpan.FromHours(1)).Test(async test =>
+    {
+        var meter = test.Actors.Get<IMeter>("a");
+        await Assert.ThrowsAsync<ActorRefusedException>(meter.Refuse);
+        var refused = test.UtcNow;
+
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(meter.Ticks);
+
+        Assert.Equal("The file is open.", failed.InnerException?.Message);
+        Assert.InRange((test.UtcNow - refused).TotalSeconds, 3, 4);
+    });
+
+    private static ActorSimulation Host(TimeSpan closing) =>
+        Simulate.Actors(actors => actors.Add<Meter>().PlaceBy<Meter>(_ => "shop"))
+            .Services(services => services.AddSingleton(new Disk(closing, [])));
+
+    public sealed record Disk(TimeSpan Closing, HashSet<string> OpenFiles);
+
+    public sealed class Meter(Disk disk, TimeProvider time) : ReplicatedActor<int>, IMeter
+    {
+        [NotStored]
+        private string _file = "";
+
+        public async Task Refuse()
+        {
+            await Context.Get<IMeter>("other").Ticks();
+            throw new ActorRefusedException("No.");
+        }
+
+        public async Task<int> Ticks() => State;
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken)
+        {
+            if (!disk.OpenFiles.Add(_file = Context.Name)) throw new InvalidOperationException("The file is open.");
+            Context.StartTimer("tick", TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2), async () => State++);
+        }
+
+        protected override async Task OnDeactivateAsync()
+        {
+            await Task.Delay(disk.Closing, time);
+            disk.OpenFiles.Remove(_file);
+        }
+    }
+}
