@@ -36,7 +36,7 @@ internal static class ActorRules
     public static readonly DiagnosticDescriptor Shared = New(
         "RAFT026",
         "The states of several actors share a mutable object",
-        "Each actor would store what the others have changed in {0}; create a new object, or use an immutable type");
+        "Each actor would store what the others have changed in {0}; give each actor a new object, with new parts");
 
     private static DiagnosticDescriptor New(string id, string title, string message) => new(
         id,

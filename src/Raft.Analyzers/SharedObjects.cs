@@ -13,74 +13,80 @@ internal sealed class SharedObjects
 {
     public static readonly OperationKind[] Kinds = [OperationKind.FieldReference, OperationKind.PropertyReference];
 
-    /// <summary>A generic type can contain ever larger types of its own kind.</summary>
-    private const int MaxTypes = 1000;
+    private readonly ConcurrentBag<Use> _uses = [];
 
-    /// <summary>The holder is the type that gets the object; null if that is the state itself.</summary>
-    private readonly ConcurrentBag<(IMemberReferenceOperation Use, ITypeSymbol? Holder, INamedTypeSymbol User)> _uses = [];
+    /// <summary>The types onto which the program maps a part of a state. A mapper sets even init-only members.</summary>
+    private readonly ConcurrentBag<ITypeSymbol> _mapped = [];
 
     public void Add(IOperation operation, ISymbol owner)
     {
-        var use = (IMemberReferenceOperation)operation;
-        var isInNewState = owner is IMethodSymbol { Name: "NewState", IsOverride: true };
-        if (owner is (IFieldSymbol or IPropertySymbol) and { IsStatic: true } || !IsKept(use.Member)
-            || !(use.Member.IsStatic || (isInNewState && IsOfService(use))))
+        var source = (IMemberReferenceOperation)operation;
+        if (IsInState(source) && IsMappedOnto(source)) _mapped.Add(source.Type!);
+        if (owner is (IFieldSymbol or IPropertySymbol) and { IsStatic: true } || !IsKept(source.Member)
+            || source.Type is not { SpecialType: SpecialType.None } || !(source.Member.IsStatic || IsOfService(source)))
             return;
-        var (value, isShallowCopy) = Follow(use);
-        if (value.Type is not { } type || !(isShallowCopy ? SharedParts(value).Any(IsMutable) : IsMutable(type))) return;
-        if (value.Parent is IReturnOperation ? isInNewState : value.Parent is IAssignmentOperation set && IsState(set.Target))
-            _uses.Add((use, null, owner.ContainingType));
-        else if (HolderOf(value) is { } holder) _uses.Add((use, holder.OriginalDefinition, owner.ContainingType));
+        var flow = ObjectFlow.From(source);
+        var isState = flow.Value.Parent switch
+        {
+            IReturnOperation => owner is IMethodSymbol { Name: "NewState", IsOverride: true },
+            IAssignmentOperation set => set.Value == flow.Value && IsInState(set.Target),
+            IArgumentOperation { Parent: IInvocationOperation call } =>
+                call.TargetMethod.Name is "Add" or "TryAdd" or "AddRange" or "Insert" or "Enqueue" or "Push"
+                && IsInState(call.Instance),
+            _ => false,
+        };
+        var holder = isState ? null : HolderOf(flow.Value)?.OriginalDefinition;
+        var shared =
+            flow.Value.Parent?.Parent is IInvocationOperation { TargetMethod.Name: "AddRange" } ? flow.Elements : flow.Shared;
+        if (isState || holder is not null) _uses.Add(new Use(source, shared, holder, owner.ContainingType));
     }
 
     /// <summary>Returns the uses that put such an object into a state of one of these types.</summary>
     public IEnumerable<IMemberReferenceOperation> In(IEnumerable<ITypeSymbol> states)
     {
         if (_uses.IsEmpty) return [];
-        var types = states.SelectMany(AndParts).OfType<INamedTypeSymbol>().SelectMany(part => part.AndBases());
-        var parts = new HashSet<ISymbol>(types.Select(type => type.OriginalDefinition), SymbolEqualityComparer.Default);
-        return _uses.Where(one => (one.User.IsActorClass() || parts.Contains(one.User))
-            && (one.Holder is null || parts.Contains(one.Holder))).Select(one => one.Use);
+        var (parts, mapped) = (TypeParts.ClassesOf(states), TypeParts.ClassesOf(_mapped));
+        return from use in _uses
+               where (use.User.IsActorClass() || parts.Contains(use.User)) && (use.Holder is null || parts.Contains(use.Holder))
+               where use.Shared.SelectMany(TypeParts.Within).Any(part => TypeParts.IsMutable(part)
+                   || (mapped.Contains(part.OriginalDefinition) && TypeParts.HasInitOnlyMembers(part)))
+               select use.Source;
     }
 
-    /// <summary>A getter with a body may create a new object each time.</summary>
-    private static bool IsKept(ISymbol member) => member is IFieldSymbol
-        || member.ContainingType.GetMembers().OfType<IFieldSymbol>().Any(field => field.AssociatedSymbol.Is(member));
+    /// <summary>A getter with a body may create a new object each time, and the empty values of .NET hold nothing.</summary>
+    private static bool IsKept(ISymbol member) => !member.ContainingType.IsOfDotNet() && (member is IFieldSymbol
+        || (member is IPropertySymbol { GetMethod: { } getter } && getter.Has("CompilerGenerated"))
+        || member.ContainingType.GetMembers().OfType<IFieldSymbol>().Any(field => field.AssociatedSymbol.Is(member)));
 
-    private static bool IsOfService(IOperation? operation) => operation is IInstanceReferenceOperation
-        { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } or IParameterReferenceOperation
-        || (operation is IMemberReferenceOperation member && IsOfService(member.Instance));
-
-    private static bool IsState(IOperation target) =>
-        target is IPropertyReferenceOperation use && use.Property.IsOfActor("State");
-
-    /// <summary>Returns the outermost expression that still holds the object, or its parts.</summary>
-    private static (IOperation Value, bool IsShallowCopy) Follow(IOperation value)
+    /// <summary>Whether it is a member of what the constructor of an actor takes.</summary>
+    private static bool IsOfService(IMemberReferenceOperation member)
     {
-        for (var isCopy = false; ;)
+        var (actor, type) = member.Instance switch
         {
-            var copy = value.Parent switch
-            {
-                IWithOperation with => with,
-                IArgumentOperation { Parent: IObjectCreationOperation created } when created.Type!.IsCollection() => created,
-                IArgumentOperation { Parent: IInvocationOperation call }
-                    when call.TargetMethod.Name is "ToList" or "ToArray" or "ToDictionary" => call,
-                ISpreadOperation spread => spread.Parent,
-                _ => null,
-            };
-            if (copy is null && value.Parent is not (IConversionOperation or IConditionalOperation or ICoalesceOperation))
-                return (value, isCopy);
-            (value, isCopy) = (copy ?? value.Parent!, isCopy || copy is not null);
-        }
+            IParameterReferenceOperation { Parameter: { ContainingSymbol.Name: ".ctor" } one } => (one.ContainingType, one.Type),
+            IMemberReferenceOperation { Instance: IInstanceReferenceOperation } own => (own.Member.ContainingType, own.Type),
+            _ => (null, null),
+        };
+        return actor?.IsActorClass() == true
+            ? actor.ConstructorParameters().Any(parameter => parameter.Type.Is(type))
+            : member.Instance is IMemberReferenceOperation outer && IsOfService(outer);
     }
 
-    /// <summary>Returns the types of what a shallow copy has in common with its original.</summary>
-    private static IEnumerable<ITypeSymbol> SharedParts(IOperation copy) =>
-        copy.DescendantsAndSelf().OfType<IWithOperation>().FirstOrDefault() is { Type: INamedTypeSymbol type } with
-            ? type.Fields().Where(field => !with.Initializer.Initializers.Any(one =>
-                    one is IAssignmentOperation { Target: IMemberReferenceOperation set } && set.Member.Is(field.Member())))
-                .Select(field => field.Type)
-            : PartsOf(copy.Type!);
+    private static bool IsInState(IOperation? part) => part switch
+    {
+        IMemberReferenceOperation member =>
+            member.Member.IsOfActor("State") || (!member.Member.IsGivenUp() && IsInState(member.Instance)),
+        IArrayElementReferenceOperation element => IsInState(element.ArrayReference),
+        _ => false,
+    };
+
+    /// <summary>Mappers take their destination after the source.</summary>
+    private static bool IsMappedOnto(IOperation value) =>
+        (value.Parent is IConversionOperation converted ? converted : value).Parent is IArgumentOperation
+        {
+            Parameter.Ordinal: 1,
+            Parent: IInvocationOperation { TargetMethod.Name: "Map" or "Adapt" or "Populate" or "PopulateObject" },
+        };
 
     private static INamedTypeSymbol? HolderOf(IOperation value) => value.Parent switch
     {
@@ -88,34 +94,26 @@ internal sealed class SharedObjects
         IFieldInitializerOperation initializer => OwnerOf(initializer.InitializedFields[0]),
         IPropertyInitializerOperation initializer => OwnerOf(initializer.InitializedProperties[0]),
         IArgumentOperation { Parent: IObjectCreationOperation created } => created.Type as INamedTypeSymbol,
+        IArgumentOperation { Parent: IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Constructor } chained } } =>
+            chained.ContainingType,
         _ => null,
     };
 
     private static INamedTypeSymbol? OwnerOf(ISymbol member) =>
         member.IsStatic || member.IsGivenUp() ? null : member.ContainingType;
 
-    private static bool IsMutable(ITypeSymbol type) => AndParts(type).Any(part => part is IArrayTypeSymbol
-        || (part is INamedTypeSymbol { IsValueType: false } named && (named.IsInSource()
-            ? named.Fields().Any(field => !field.IsReadOnly && !field.Member().IsGivenUp())
-            : named.ContainingNamespace.Name is not ("Immutable" or "Frozen") && !named.Name.Contains("ReadOnly")
-                && (named.Name == "JsonNode" || (named.IsCollection() && named.Name != "IEnumerable")))));
-
-    private static IEnumerable<ITypeSymbol> AndParts(ITypeSymbol root)
+    /// <param name="source">The member that has the object.</param>
+    /// <param name="shared">The types of what is passed on.</param>
+    /// <param name="holder">The type that gets it; null if that is a state.</param>
+    /// <param name="user">The class whose code does that.</param>
+    private sealed class Use(IMemberReferenceOperation source, ITypeSymbol[] shared, ITypeSymbol? holder, INamedTypeSymbol user)
     {
-        var (seen, open) = (new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default), new Queue<ITypeSymbol>([root]));
-        while (open.Count > 0 && seen.Count < MaxTypes)
-        {
-            if (open.Dequeue() is var type && !seen.Add(type)) continue;
-            yield return type;
-            foreach (var part in PartsOf(type)) open.Enqueue(part);
-        }
+        public IMemberReferenceOperation Source => source;
+
+        public ITypeSymbol[] Shared => shared;
+
+        public ITypeSymbol? Holder => holder;
+
+        public INamedTypeSymbol User => user;
     }
-
-    private static IEnumerable<ITypeSymbol> PartsOf(ITypeSymbol type) => type switch
-    {
-        IArrayTypeSymbol array => [array.ElementType],
-        INamedTypeSymbol named =>
-            named.Fields().Where(field => !field.Member().IsGivenUp()).Select(field => field.Type).Concat(named.TypeArguments),
-        _ => [],
-    };
 }

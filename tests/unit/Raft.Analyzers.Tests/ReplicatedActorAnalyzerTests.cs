@@ -65,13 +65,22 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData($"{Empty} {Items}", "void Do() => State ??= CartState.Empty;")]
     [InlineData($"static readonly List<int> None = []; {Items} = None;", "")]
     [InlineData(Items, $"static List<int> None {{ get; }} = []; {First} new() {{ Items = None }};")]
-    [InlineData(Items, $"readonly CartState _options = new(); {First} new() {{ Items = _options.Items }};")]
+    [InlineData(Items, "void Do() => State.Items = defaults.Items;")]
+    [InlineData("public Defaults Own { get; set; }", $"{First} new() {{ Own = Defaults.Shared }};")]
+    [InlineData(Items, $"{First} new() {{ Items = Defaults.Shared.Items }};")]
+    [InlineData(Items, $"static List<int>[] All = []; {First} new() {{ Items = 1 switch {{ _ => All[0] }} }};")]
+    [InlineData("public List<Defaults> Own { get; } = [Defaults.Shared];", "")]
+    [InlineData("public List<Defaults> Own { get; } = new() { Defaults.Shared };", "")]
+    [InlineData("public List<Defaults> Own { get; } = [];", "void Do() => State.Own.Add(Defaults.Shared);")]
+    [InlineData(
+        $"{Empty} public int N {{ get; init; }}",
+        $"{First} CartState.Empty; static void Map(Card from, object onto) {{ }} void Do() => Map(null, State);")]
     [InlineData("static Dictionary<int, List<int>> All = []; public Dictionary<int, List<int>> Own { get; } = new(All);", "")]
     [InlineData("static int[][] All = []; public List<int[]> Own { get; } = [.. All];", "")]
     [InlineData("public record Row(List<int> All, int N); static Row One; public Row Own { get; } = One with { N = 1 };", "")]
     [InlineData("public record Row(List<int> All); static List<int> None = []; public Row Own { get; } = new(None);", "")]
     public async Task A_mutable_object_that_all_actors_would_share_is_reported(string state, string actor) => Assert.StartsWith(
-        "RAFT026: Each actor would store what the others have changed in Cart",
+        "RAFT026: Each actor would store what the others have changed in ",
         Assert.Single(await WarningsAsync(state, actor)),
         StringComparison.Ordinal);
 
@@ -84,6 +93,10 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("public record Row(List<int> All); static Row One; public Row Own { get; } = One with { All = [] };", "")]
     [InlineData("public string Name { get; set; } = string.Empty; public DateTime At { get; set; } = DateTime.MinValue;", "")]
     [InlineData("static List<int> None = []; [JsonIgnore] public List<int> Own { get; } = None;", "")]
+    [InlineData("public ImmutableList<Defaults> All { get; set; } = ImmutableList<Defaults>.Empty;", "")]
+    [InlineData(Items, "void Do(Defaults given) => State.Items = given.Items;")]
+    [InlineData(Items, "void Do() => State.Items.AddRange(Defaults.Shared.Items);")]
+    [InlineData(Items, "void Do() => State.Items.Add(Defaults.Shared.Items[0]);")]
     [InlineData("", "record Answer(List<int> All); static List<int> None = []; Answer Do() => new(None);")]
     public async Task One_that_is_copied_or_cannot_change_is_not(string state, string actor) =>
         Assert.Empty(await WarningsAsync(state, actor));
@@ -102,9 +115,11 @@ public sealed class ReplicatedActorAnalyzerTests
         var source = $$"""
             using System;
             using System.Collections.Generic;
+            using System.Collections.Immutable;
             using System.Text.Json.Serialization;
             using System.Threading.Tasks;
             using Raft.Actors.StateMachines;
+            using Raft.Analyzers.Tests;
             using Raft.ReplicatedActors;
             using Raft.ReplicatedActors.Collections;
             using Raft.ReplicatedActors.Hosting;
@@ -120,7 +135,8 @@ public sealed class ReplicatedActorAnalyzerTests
 
             sealed class CartState { {{state}} }
 
-            sealed class Cart(TimeProvider clock, ISet<int> shared) : ReplicatedActor<CartState> { {{actor}} }
+            sealed class Cart(TimeProvider clock, ISet<int> shared, Defaults defaults) : ReplicatedActor<CartState>
+            { {{actor}} }
             """;
         var compilation = CSharpCompilation.Create(
             "shop",
@@ -157,4 +173,12 @@ public sealed class ReplicatedActorAnalyzerTests
                 SymbolKind.Method);
         }
     }
+}
+
+/// <summary>A class of another project, whose fields the compiler does not show.</summary>
+public sealed class Defaults
+{
+    public static Defaults Shared { get; } = new();
+
+    public List<int> Items { get; set; } = [];
 }
