@@ -80,7 +80,7 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
         var task = typeof(ValueTask<TResult>);
         Expression body = call.Type == task ? call
             : call.Type == typeof(void) ? Expression.Block(call, Expression.Default(task))
-            : Result == typeof(void) ? Expression.Call(typeof(HandlerMethod), nameof(WithoutResultAsync), null, AsValueTask(call))
+            : Result != typeof(TResult) ? Expression.Call(typeof(HandlerMethod), nameof(WithoutResultAsync), null, Untyped(call))
             : Expression.New(task.GetConstructors().First(one => Takes(one, call.Type)), call);
         return Expression.Lambda<Func<TActor, TMessage, ActorContext?, ValueTask<TResult>>>(body, actor, message, context)
             .Compile();
@@ -89,8 +89,9 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     private static bool Takes(ConstructorInfo constructor, Type argument) =>
         constructor.GetParameters() is [var only] && only.ParameterType == argument;
 
-    private static Expression AsValueTask(Expression task) =>
-        task.Type == typeof(Task) ? Expression.New(typeof(ValueTask).GetConstructor([typeof(Task)])!, task) : task;
+    /// <summary>The method of a timer may have a result, which nobody gets.</summary>
+    private static Expression Untyped(Expression task) =>
+        task.Type.IsValueType ? task : Expression.New(typeof(ValueTask).GetConstructor([typeof(Task)])!, task);
 
     private static async ValueTask<NoResult> WithoutResultAsync(ValueTask task)
     {
