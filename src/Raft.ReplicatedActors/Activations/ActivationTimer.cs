@@ -74,7 +74,9 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
     private static void Change(ActorJob job, List<TimerChange> changes)
     {
         var timers = job.Activation.Timers ??= new Dictionary<string, ActivationTimer>(StringComparer.Ordinal);
-        foreach (var one in changes)
+
+        // Only the last change of each timer counts, so a former one is always from an earlier handler.
+        foreach (var one in Enumerable.Reverse(changes).DistinctBy(one => one.Name).Reverse())
         {
             if (timers.Remove(one.Name, out var former)) former.Stop();
             if (one.Call is null) continue;

@@ -35,7 +35,7 @@ internal sealed class HandlerScheduler(
 
     public Transfers Transfers { get; } = new(turns);
 
-    public Deactivations Deactivations { get; } = new();
+    public Deactivations Deactivations { get; } = new(host, turns);
 
     /// <summary>Thread-safe.</summary>
     public bool IsStopped => _isStopped;

@@ -11,6 +11,9 @@ public sealed class ReplacedObjectTests
         [Transaction]
         Task Refuse();
 
+        [Transaction]
+        Task CallMany(bool refuses);
+
         Task<int> Ticks();
     }
 
@@ -51,7 +54,30 @@ public sealed class ReplacedObjectTests
         var failed = await Assert.ThrowsAsync<ActorFailedException>(meter.Ticks);
 
         Assert.Equal("The file is open.", failed.InnerException?.Message);
-        Assert.InRange((test.UtcNow - refused).TotalSeconds, 3, 4);
+        Assert.InRange((test.UtcNow - refused).TotalSeconds, 2.5, 3.5);
+    });
+
+    [Fact]
+    public void The_waits_for_many_that_hang_do_not_add_up() => Host(TimeSpan.FromHours(1)).Test(async test =>
+    {
+        var meter = test.Actors.Get<IMeter>("shared");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => meter.CallMany(refuses: true));
+        var refused = test.UtcNow;
+
+        await meter.CallMany(refuses: false);
+
+        Assert.InRange((test.UtcNow - refused).TotalSeconds, 2.5, 4);
+    });
+
+    [Fact]
+    public void A_timer_that_an_activation_starts_twice_is_replaced() => Host(closing: TimeSpan.Zero).Test(async test =>
+    {
+        var meter = test.Actors.Get<IMeter>("twice");
+        await meter.Ticks();
+
+        await test.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(0, await meter.Ticks());
     });
 
     private static ActorSimulation Host(TimeSpan closing) =>
@@ -71,12 +97,20 @@ public sealed class ReplacedObjectTests
             throw new ActorRefusedException("No.");
         }
 
+        public async Task CallMany(bool refuses)
+        {
+            for (var i = 0; i < 15; i++) await Context.Get<IMeter>($"shared {i}").Ticks();
+            if (refuses) throw new ActorRefusedException("No.");
+        }
+
         public async Task<int> Ticks() => State;
 
         protected override async Task OnActivateAsync(CancellationToken cancellationToken)
         {
-            if (!disk.OpenFiles.Add(_file = Context.Name)) throw new InvalidOperationException("The file is open.");
-            Context.StartTimer("tick", TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2), async () => State++);
+            if (!disk.OpenFiles.Add(_file = Context.Name) && !_file.StartsWith("shared", StringComparison.Ordinal))
+                throw new InvalidOperationException("The file is open.");
+            Context.StartTimer("tick", TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2), CountAsync);
+            if (_file == "twice") Context.StartTimer("tick", TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(5), CountAsync);
         }
 
         protected override async Task OnDeactivateAsync()
@@ -84,5 +118,8 @@ public sealed class ReplacedObjectTests
             await Task.Delay(disk.Closing, time);
             disk.OpenFiles.Remove(_file);
         }
+
+        /// <summary>A timer can run a method that has a result.</summary>
+        private async Task<int> CountAsync() => ++State;
     }
 }
