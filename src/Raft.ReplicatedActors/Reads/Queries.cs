@@ -121,10 +121,11 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         scheduler.OnEnded(job);
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
-        if (store.Rows.Views.Close(job.Before)) job.Pending.Answer(Written.From(job.Outcome));
+        var isSound = store.Rows.Views.Close(job.Before);
+        if (isSound) job.Pending.Answer(Written.From(job.Outcome));
         else job.Pending.Overload();
         if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
-        if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
+        if (isSound && job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
         else scheduler.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);
         var busy = _busy[lane];

@@ -3,7 +3,9 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
@@ -107,6 +109,22 @@ public sealed class QueryIsolationTests
     }
 
     [Fact]
+    public async Task A_query_does_not_see_what_an_earlier_one_has_cached_while_a_snapshot_replaced_its_rows()
+    {
+        using var bank = NewBank<Shelf>(isJson: true);
+        var shelf = bank.Actors.Get<Shelf>("ann");
+        await shelf.TellAsync(new Create());
+        bank.Node.HoldsHandlers = true;
+        var interrupted = shelf.AskAsync(new Look(""));
+        bank.Machine.RestoreFrom(bank);
+        bank.Node.RunHandler();
+        await Assert.ThrowsAsync<OverloadedException>(() => interrupted);
+        bank.Node.HoldsHandlers = false;
+
+        Assert.Equal("1,2", await shelf.AskAsync(new Look("")));
+    }
+
+    [Fact]
     public void A_state_counts_as_immutable_only_if_all_that_it_may_hold_is()
     {
         Assert.True(IsImmutable(new Holder<ImmutableDictionary<string, Holder<Entry>>>()));
@@ -193,6 +211,35 @@ public sealed class QueryIsolationTests
         }
 
         protected override LedgerState NewState() => new([]);
+    }
+
+    public sealed class ShelfState
+    {
+        public StoredList<int> Books { get; } = [];
+    }
+
+    public sealed class Shelf : ReplicatedActor<ShelfState>
+    {
+        [NotStored]
+        private string? _cached;
+
+        public void Handle(Create create)
+        {
+            State.Books.Add(1);
+            State.Books.Add(2);
+        }
+
+        public string Handle(Look look)
+        {
+            try
+            {
+                return _cached ??= string.Join(',', State.Books);
+            }
+            catch (ActorFailedException)
+            {
+                return _cached = "none";
+            }
+        }
     }
 
     public record Holder<T>(T? Value = default);
