@@ -171,7 +171,7 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>Whether it has passed its activation, and has a hook for its end.</summary>
     public bool NeedsDeactivation { get; set; }
 
-    /// <summary>The key of its actor, once it has been activated for commands; otherwise null.</summary>
+    /// <summary>The key of its actor, once a command has used it and the next object must wait for its end.</summary>
     public string? Key { get; set; }
 
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>

@@ -201,7 +201,7 @@ internal abstract class HandlerJob(
     /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
     protected virtual bool MayDelete => false;
 
-    private bool FollowsDeactivation => !IsQuery && Kind.Factory.Hooks is { HasActivation: true, HasDeactivation: true };
+    private bool FollowsDeactivation => !IsQuery && Kind.Factory.Hooks.HasDeactivation;
 
     /// <summary>Gives the job what it works on, before it starts.</summary>
     /// <param name="before">The actor; null if it does not exist.</param>
@@ -346,6 +346,12 @@ internal abstract class HandlerJob(
     {
         if (instance is null) return default;
         if (this is ActorJob { FirstLocks.Count: > 0 }) await Transaction!.LockFirstAsync().ConfigureAwait(true);
+        if (FollowsDeactivation && instance.Key is null)
+        {
+            await scheduler.Deactivations.WaitAsync(this).ConfigureAwait(true);
+            instance.Key = key;
+        }
+
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
         instance.TakeInherited();
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
@@ -355,12 +361,6 @@ internal abstract class HandlerJob(
 
     private async Task RunActivationAsync(ActorInstance instance)
     {
-        if (FollowsDeactivation)
-        {
-            await scheduler.Deactivations.WaitAsync(this).ConfigureAwait(true);
-            instance.Key = key;
-        }
-
         // Its timers must not act for whoever happens to call first.
         RequestContext.Clear();
 

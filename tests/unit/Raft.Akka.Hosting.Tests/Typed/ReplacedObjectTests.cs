@@ -17,6 +17,11 @@ public sealed class ReplacedObjectTests
         Task<int> Ticks();
     }
 
+    public interface IWriter : IActor
+    {
+        Task<int> Write(bool refuses);
+    }
+
     [Fact]
     public void The_new_object_does_not_put_off_the_timer_of_the_former_one() => Host(closing: TimeSpan.Zero).Test(async test =>
     {
@@ -42,6 +47,15 @@ public sealed class ReplacedObjectTests
         await meter.Ticks();
 
         Assert.InRange((test.UtcNow - refused).TotalSeconds, 0.5, 1.5);
+    });
+
+    [Fact]
+    public void It_also_waits_if_its_class_has_no_activation() => Host(TimeSpan.FromSeconds(1)).Test(async test =>
+    {
+        var writer = test.Actors.Get<IWriter>("a");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => writer.Write(refuses: true));
+
+        Assert.Equal(1, await writer.Write(refuses: false));
     });
 
     [Fact]
@@ -81,10 +95,25 @@ public sealed class ReplacedObjectTests
     });
 
     private static ActorSimulation Host(TimeSpan closing) =>
-        Simulate.Actors(actors => actors.Add<Meter>().PlaceBy<Meter>(_ => "shop"))
+        Simulate.Actors(actors => actors.Add<Meter>().Add<Writer>().PlaceBy<Meter>(_ => "shop"))
             .Services(services => services.AddSingleton(new Disk(closing, [])));
 
     public sealed record Disk(TimeSpan Closing, HashSet<string> OpenFiles);
+
+    public sealed class Writer(Disk disk, TimeProvider time) : ReplicatedActor<int>, IWriter
+    {
+        public async Task<int> Write(bool refuses)
+        {
+            State += disk.OpenFiles.Add("log") ? 1 : throw new InvalidOperationException("The file is open.");
+            return refuses ? throw new ActorRefusedException("No.") : State;
+        }
+
+        protected override async Task OnDeactivateAsync()
+        {
+            await Task.Delay(disk.Closing, time);
+            disk.OpenFiles.Remove("log");
+        }
+    }
 
     public sealed class Meter(Disk disk, TimeProvider time) : ReplicatedActor<int>, IMeter
     {
