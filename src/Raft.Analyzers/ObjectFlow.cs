@@ -31,6 +31,7 @@ internal sealed class ObjectFlow(IOperation value, ITypeSymbol[] shared, bool is
             or IConditionalOperation =>
             isWhole && value.Parent.Type is not null ? Whole(value.Parent) : new(value.Parent, shared, isWhole),
         IMemberReferenceOperation part when part.Member is IFieldSymbol or IPropertySymbol => Whole(part),
+        IArrayElementReferenceOperation slice when slice.Indices[0].Type?.Name == "Range" => Copy(slice),
         IArrayElementReferenceOperation element when element.ArrayReference == value => Whole(element),
         ICollectionExpressionOperation or IArrayInitializerOperation or IArrayCreationOperation or ITupleOperation =>
             new(value.Parent, shared, isWhole: false),

@@ -15,6 +15,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
         InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed, InterfaceRules.Worker,
+        InterfaceRules.Bypassed,
     ];
 
     /// <inheritdoc/>
@@ -29,6 +30,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterOperationAction(ExamineState, OperationKind.PropertyReference);
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
             start.RegisterOperationAction(IndexCheck.Examine, OperationKind.Invocation);
+            start.RegisterOperationAction(TransactionCheck.Examine, OperationKind.Invocation);
             start.RegisterOperationBlockAction(ExamineRandomness);
             start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
             start.RegisterSymbolStartAction(CompensationCheck.Begin, SymbolKind.NamedType);

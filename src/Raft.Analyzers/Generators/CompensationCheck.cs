@@ -26,12 +26,9 @@ internal sealed class CompensationCheck
         .Where(clause => !clause.ExceptionType.IsNamed("Raft.ReplicatedActors", "ActorRefusedException"))
         .Append<IOperation?>(attempt.Finally).OfType<IOperation>();
 
-    private static bool IsTransaction(ISymbol method) => method.Has("Transaction") || method.ContainingType.AllCalls()
-        .Any(call => call.Has("Transaction") && method.Is(method.ContainingType.ImplementationOf(call)));
-
     private void Report(SymbolAnalysisContext context)
     {
-        foreach (var (method, operation) in _found.Where(one => one.Operation is ITryOperation && !IsTransaction(one.Method)))
+        foreach (var (method, operation) in _found.Where(one => one.Operation is ITryOperation && !one.Method.IsTransaction()))
         {
             foreach (var path in FailingPathsOf((ITryOperation)operation))
             {

@@ -46,6 +46,9 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Worker = New(
         "RAFT025", "A handler starts a service's worker", DiagnosticSeverity.Warning, WellKnownDiagnosticTags.CompilationEnd);
 
+    public static readonly DiagnosticDescriptor Bypassed =
+        New("RAFT027", "A command calls a transaction of its own class", DiagnosticSeverity.Warning);
+
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity, params string[] tags) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
             helpLinkUri: "docs/actors/interfaces.md#diagnostics", customTags: tags);

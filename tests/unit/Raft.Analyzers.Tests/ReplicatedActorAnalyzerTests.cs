@@ -97,6 +97,7 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData(Items, "void Do(Defaults given) => State.Items = given.Items;")]
     [InlineData(Items, "void Do() => State.Items.AddRange(Defaults.Shared.Items);")]
     [InlineData(Items, "void Do() => State.Items.Add(Defaults.Shared.Items[0]);")]
+    [InlineData("static readonly int[] Some = [1]; public int[] Own { get; } = Some[..];", "")]
     [InlineData("", "record Answer(List<int> All); static List<int> None = []; Answer Do() => new(None);")]
     public async Task One_that_is_copied_or_cannot_change_is_not(string state, string actor) =>
         Assert.Empty(await WarningsAsync(state, actor));

@@ -1,0 +1,42 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers.Generators;
+using Xunit;
+
+namespace Raft.Analyzers.Tests;
+
+public sealed class TransactionCheckTests
+{
+    [Fact]
+    public async Task A_command_that_calls_a_transaction_of_its_own_class_is_reported() =>
+        Assert.Equal(["RAFT027"], await ProblemsAsync("public async Task Close() => await Pay();"));
+
+    [Theory]
+    [InlineData("[Transaction] public async Task Close() => await Pay();")]
+    [InlineData("[Transaction] public Task Close() => Help(); Task Help() => Pay();")]
+    [InlineData("public Task Close() => Context.Get<ICart>(\"other\").Pay();")]
+    [InlineData("public async Task Close() => Context.StartTimer(\"t\", TimeSpan.Zero, TimeSpan.FromSeconds(1), () => Pay());")]
+    public async Task A_call_that_runs_as_a_transaction_is_not(string members) => Assert.Empty(await ProblemsAsync(members));
+
+    private static async Task<IEnumerable<string>> ProblemsAsync(string members)
+    {
+        var source = $$"""
+            using System;
+            using System.Threading.Tasks;
+            using Raft.ReplicatedActors;
+            using Raft.ReplicatedActors.Typed;
+
+            interface ICart : IActor { [Transaction] Task Pay(); Task Close(); }
+            class Cart : ReplicatedActor<int>, ICart { public async Task Pay() => State++; {{members}} }
+            """;
+        var compilation = CSharpCompilation.Create(
+            "shop",
+            [CSharpSyntaxTree.ParseText(source)],
+            ActorGeneratorTests.References,
+            new(OutputKind.DynamicallyLinkedLibrary));
+        return (await compilation.WithAnalyzers([new ActorInterfaceAnalyzer()]).GetAllDiagnosticsAsync())
+            .Where(one => one.Severity == DiagnosticSeverity.Error || !one.Id.StartsWith("CS", StringComparison.Ordinal))
+            .Select(one => one.Id);
+    }
+}
