@@ -37,7 +37,10 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     /// <summary>Whether its code shows that it learns nothing from outside the actors.</summary>
     public bool UsesOnlyActors => _usesOnlyActors.Value;
 
-    public bool IsTransaction => Find<TransactionAttribute>() is not null;
+    /// <summary>Whether it is the tick of a timer, and stands for a transaction without having the attribute.</summary>
+    public bool RunsTransaction { get; init; }
+
+    public bool IsTransaction => RunsTransaction || Find<TransactionAttribute>() is not null;
 
     public bool FreesSpace => Find<FreesSpaceAttribute>() is not null
         || (declared is null && method.GetParameters()[0].ParameterType.IsDefined(typeof(FreesSpaceAttribute)));

@@ -38,7 +38,13 @@ internal sealed class OwnHandler : MessageHandler
     /// <summary>Returns the handler that calls a method of an actor; null for one that only activates it.</summary>
     public static OwnHandler Calling(ActorKind kind, MethodInfo? method) => Known.GetOrAdd(
         (kind.Actor, method ?? Nothing),
-        static (key, hooks) => new(new(key.Method, key.Method) { FollowsWait = hooks.MayWaitInActivation }, isCommand: true),
+        static (key, hooks) => new(
+            new(key.Method, key.Method)
+            {
+                FollowsWait = hooks.MayWaitInActivation,
+                RunsTransaction = TimerMethods.RunsTransaction(key.Actor, key.Method),
+            },
+            isCommand: true),
         kind.Factory.Hooks);
 
     public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => default;
