@@ -70,6 +70,13 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
+        if (OfHandler?.Locks(kind, name) == true)
+        {
+            var answer = await QueryAsync<TActor, TAnswer>(name, query, ReadConsistency.Linearizable, cancellationToken)
+                .ConfigureAwait(true);
+            return new(answer, await GetPositionAsync<TActor>(name, after: null, cancellationToken).ConfigureAwait(true));
+        }
+
         var call = catalog.CallOf(kind, name, query, key: null);
         try
         {
@@ -100,6 +107,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             router,
             FilteredReads.Listing(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, prefix, Asking),
             new ListActors { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Prefix = prefix, After = after },
+            OfHandler,
             cancellationToken);
 
     public async ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken)

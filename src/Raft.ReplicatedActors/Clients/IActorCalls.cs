@@ -19,6 +19,12 @@ internal interface IActorCalls
     /// <exception cref="RaftClientException">The group did not answer.</exception>
     Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+
+    /// <summary>Whether a query of an actor would become a part of a transaction.</summary>
+    bool Locks(ActorKind kind, string name) => false;
+
+    /// <summary>Waits until the caller may list actors.</summary>
+    Task BeforeListingAsync() => Task.CompletedTask;
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>

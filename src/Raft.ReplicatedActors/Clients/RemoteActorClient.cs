@@ -100,7 +100,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var list = new ListActors { Kind = layout.Kind, Prefix = prefix, After = after };
         var asking = FilteredReads.Listing(Filters, Callee<TActor>.Type, prefix, Asking);
-        var names = ActorListing.ListAsync(RouterOf(layout), asking, list, cancellationToken);
+        var names = ActorListing.ListAsync(RouterOf(layout), asking, list, ofHandler: null, cancellationToken);
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
 

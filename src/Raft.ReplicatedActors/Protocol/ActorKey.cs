@@ -7,6 +7,9 @@ internal static class ActorKey
 {
     private const char Separator = '/';
 
+    /// <summary>The kind of the lock that a transaction takes to list actors. Its name is the affinity key.</summary>
+    public const string ListLock = "";
+
     public static string Of(string kind, string name) => $"{kind}{Separator}{name}";
 
     public static (string Kind, string Name) Parse(string key) =>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -10,8 +12,8 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 /// until it ends, and starts from their committed states. Used on the turn.
 /// </summary>
 /// <param name="root">The command's job.</param>
-/// <param name="key">The affinity key.</param>
-internal sealed class Transaction(ActorJob root, string key)
+/// <param name="key">The affinity key; null if the class has none, which only the method of a timer gets away with.</param>
+internal sealed class Transaction(ActorJob root, string? key)
 {
     /// <summary>The number of calls in one transaction.</summary>
     public const int MaxCalls = 1000;
@@ -60,18 +62,21 @@ internal sealed class Transaction(ActorJob root, string key)
     /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
     public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
 
-    /// <summary>
-    /// Takes the command's <see cref="ActorJob.FirstLocks"/>, by calls that have no handler. On the handler's thread.
-    /// </summary>
+    /// <summary>Whether one of its handlers can call an actor: it is co-located, and does not wait for that handler.</summary>
+    public bool CanCall(HandlerJob caller, ActorKind kind, string name) => key is not null && kind.AffinityKeyOf(name) == key
+        && !caller.Call.Chain.Append(caller.Key).Contains(ActorKey.Of(kind.Name, name));
+
+    /// <summary>Takes the command's <see cref="ActorJob.FirstLocks"/>. On the handler's thread.</summary>
     public async Task LockFirstAsync()
     {
         foreach (var (kind, name) in root.FirstLocks.Select(ActorKey.Parse))
-        {
-            await root.JoinAsync(new Call { Kind = kind, Name = name, Chain = { root.Key } }, isCommand: false)
-                .ConfigureAwait(true);
-            if (Yields || root.IsEnded) throw new OperationCanceledException(Ended);
-        }
+            await LockAsync(root, kind, name).ConfigureAwait(true);
     }
+
+    /// <summary>
+    /// An actor that does not exist yet can't be locked, so those that list actors take turns. On the handler's thread.
+    /// </summary>
+    public Task LockListsAsync(ActorJob caller) => key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.ListLock, key);
 
     public void Hold(Activation activation)
     {
@@ -181,6 +186,14 @@ internal sealed class Transaction(ActorJob root, string key)
         }
     }
 
+    /// <summary>Makes a call that has no handler.</summary>
+    private async Task LockAsync(ActorJob caller, string kind, string name)
+    {
+        await caller.JoinAsync(new Call { Kind = kind, Name = name, Chain = { caller.Key } }, isCommand: false)
+            .ConfigureAwait(true);
+        if (Yields || caller.IsEnded) throw new OperationCanceledException(Ended);
+    }
+
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";
 
@@ -191,6 +204,10 @@ internal sealed class Transaction(ActorJob root, string key)
             throw new ActorDefinitionException(
                 $"{call.Type} is called within a transaction, and can't have an idempotency key: give the key to the call that "
                 + "begins the transaction, or let the receiver store the ids that it has handled.");
+        if (key is null)
+            throw new ActorDefinitionException(
+                $"{root.Call.Kind} calls another actor in a transaction, so it needs an affinity key: call "
+                + $"PlaceBy<{root.Kind.Actor.Name}>.");
         var affinity = caller.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
         if (affinity != key)
             throw Outcomes.CallRefused(

@@ -21,7 +21,7 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
     public void OnStarting(ActorJob job)
     {
         if (job is { Inner: null, HasHandler: true, Handler.IsTransaction: true })
-            job.Transaction = new Transaction(job, job.Kind.AffinityKeyOf(job.Call.Name)!);
+            job.Transaction = new Transaction(job, job.Kind.AffinityKeyOf(job.Call.Name));
         if (job.Transaction is not { } transaction) return;
         transaction.Hold(job.Activation);
         BreakCycles(transaction);

@@ -1,0 +1,77 @@
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>Readings and lists within transactions that run at the same time.</summary>
+public sealed class TransactionReadTests : WorkerTests
+{
+    public TransactionReadTests() => Now(Get("other/a").AskAsync(new Add(7)));
+
+    [Fact]
+    public void A_reading_locks_its_actor_and_sees_the_changes_of_the_transaction()
+    {
+        var all = Begin(5, async context =>
+        {
+            var sum = context.Get<Worker>("k/sum");
+            var first = await sum.ReadAsync(new GetCount());
+            await Gate.Task;
+            await sum.AskAsync(new Add(1));
+            return $"{first.Answer}{(await sum.ReadAsync(new GetCount())).Answer}";
+        });
+
+        OpenGate();
+
+        Assert.Equal(["01", "12", "23", "34", "45"], all.Select(Now));
+    }
+
+    [Theory]
+    [InlineData("k/0", "0")]
+    [InlineData("other/a", "7")]
+    public void A_reading_of_its_own_actor_or_of_another_key_sees_what_is_committed(string name, string count) => Assert.Equal(
+        count,
+        Now(Begin(1, async context => $"{(await context.Get<Worker>(name).ReadAsync(new GetCount())).Answer}")[0]));
+
+    [Fact]
+    public void Those_that_list_actors_take_turns()
+    {
+        var all = Begin(6, async context =>
+        {
+            var count = await CountAsync(context);
+            await Gate.Task;
+            if (count < 3) await context.Get<Worker>($"k/open/{context.Name}").AskAsync(new Add(1));
+            return $"{count}";
+        });
+
+        OpenGate();
+
+        Assert.Equal("012333", string.Concat(all.Select(Now)));
+    }
+
+    [Fact]
+    public void One_gives_way_if_its_list_waits_for_another_that_needs_its_actor()
+    {
+        var all = Begin(2, async context =>
+        {
+            var count = await CountAsync(context);
+            await Gate.Task;
+            if (context.Name == "k/0") await context.Get<Worker>("k/1").AskAsync(new Add(1));
+            return $"{count}";
+        });
+
+        OpenGate();
+
+        Assert.Equal(("00", 1), (string.Concat(all.Select(Now)), CountOf("k/1")));
+    }
+
+    private static async Task<int> CountAsync(ActorContext context)
+    {
+        var count = 0;
+        await foreach (var _ in context.Actors.ListAsync<Worker>("k/open/")) count++;
+        return count;
+    }
+
+    private Task<string>[] Begin(int count, Func<ActorContext, Task<string>> script) =>
+    [
+        .. Enumerable.Range(0, count).Select(i => Get($"k/{i}").AskAsync(new WorkTogether(Script((_, own) => script(own))))),
+    ];
+}
