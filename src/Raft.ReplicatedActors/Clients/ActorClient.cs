@@ -74,7 +74,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         {
             var answer = await QueryAsync<TActor, TAnswer>(name, query, ReadConsistency.Linearizable, cancellationToken)
                 .ConfigureAwait(true);
-            return new(answer, await GetPositionAsync<TActor>(name, after: null, cancellationToken).ConfigureAwait(true));
+            var end = Watches.GetPositionAsync(CursorOf<TActor>(name, after: null), AskingFor<TActor>(name), cancellationToken);
+            return new(answer, await end.ConfigureAwait(true));
         }
 
         var call = catalog.CallOf(kind, name, query, key: null);

@@ -20,7 +20,7 @@ internal interface IActorCalls
     Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
 
-    /// <summary>Whether a query of an actor would become a part of a transaction.</summary>
+    /// <summary>Whether the query of a <c>ReadAsync</c> becomes a part of a transaction.</summary>
     bool Locks(ActorKind kind, string name) => false;
 
     /// <summary>Waits until the caller may list actors.</summary>

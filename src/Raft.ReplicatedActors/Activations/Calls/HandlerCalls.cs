@@ -114,7 +114,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
         CallAsync(call, key, consistency, keepsOrder: consistency is null, cancellationToken);
 
-    public bool Locks(ActorKind kind, string name) => Joined?.CanCall(job, kind, name) == true;
+    public bool Locks(ActorKind kind, string name) => Joined?.TakesReading(job, kind, name) == true;
 
     public Task BeforeListingAsync() =>
         Joined is { } transaction && !job.IsEnded ? transaction.LockListsAsync((ActorJob)job) : Task.CompletedTask;

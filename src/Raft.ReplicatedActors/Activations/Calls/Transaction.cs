@@ -22,6 +22,9 @@ internal sealed class Transaction(ActorJob root, string? key)
 
     private readonly HashSet<Activation> _changed = [];
     private volatile ImmutableHashSet<(string Sender, string Receiver)> _lanes = [];
+
+    /// <summary>What <see cref="Changes"/> has, for the threads of the handlers.</summary>
+    private volatile ImmutableStack<ActorChange> _made = [];
     private int _calls;
     private int _unanswered;
     private long _bytes;
@@ -62,9 +65,22 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
     public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
 
-    /// <summary>Whether one of its handlers can call an actor: it is co-located, and does not wait for that handler.</summary>
-    public bool CanCall(HandlerJob caller, ActorKind kind, string name) => key is not null && kind.AffinityKeyOf(name) == key
-        && !caller.Call.Chain.Append(caller.Key).Contains(ActorKey.Of(kind.Name, name));
+    /// <summary>
+    /// Whether a handler's <c>ReadAsync</c> is one of its calls. For an actor that waits for that handler, the committed state
+    /// serves as long as the transaction has not changed it. Thread-safe.
+    /// </summary>
+    /// <exception cref="ActorDefinitionException">No position fits the answer.</exception>
+    public bool TakesReading(HandlerJob caller, ActorKind kind, string name)
+    {
+        if (key is null || kind.AffinityKeyOf(name) != key) return false;
+        var actor = ActorKey.Of(kind.Name, name);
+        ActorChange[] made = [.. _made.Where(change => change.Kind == kind.Name && change.Name == name)];
+        if (Array.Exists(made, change => change.Events is not null))
+            throw new ActorDefinitionException(
+                $"{actor} has published events in this transaction, which have no position until the commit: call the query "
+                + "without ReadAsync, or read after the transaction.");
+        return made.Length > 0 || !caller.Call.Chain.Append(caller.Key).Contains(actor);
+    }
 
     /// <summary>Takes the command's <see cref="ActorJob.FirstLocks"/>. On the handler's thread.</summary>
     public async Task LockFirstAsync()
@@ -152,6 +168,7 @@ internal sealed class Transaction(ActorJob root, string? key)
         job.Change.Follows = !_changed.Add(job.Activation);
         job.Activation.IsSpoiled |= job.Change.IsDeleted;
         Changes.Add(job.Change);
+        _made = _made.Push(job.Change);
         foreach (var receiver in MessageOrder.ReceiversAfterCommit(job)) _lanes = _lanes.Add((job.Key, receiver));
         if (job.ChangesTimers) TimerJobs.Add(job);
         _bytes += job.Change.CalculateSize();

@@ -311,7 +311,10 @@ internal abstract class HandlerJob(
         try
         {
             Span = HandlerAmbience.Enter(this, Trace);
-            if (Handler.IsAsynchronous) Interlocked.Exchange(ref _calls, new HandlerCalls(this));
+
+            // What a filter calls or lists around a synchronous handler is a part of its transaction too.
+            if (Handler.IsAsynchronous || (Transaction is not null && !scheduler.Host.Filters.IsEmpty))
+                Interlocked.Exchange(ref _calls, new HandlerCalls(this));
             if (!RunsOnlyFilters) Activate(ref instance);
             var result = scheduler.Host.Filters.IsEmpty
                 ? await HandleAsync(instance).ConfigureAwait(true)

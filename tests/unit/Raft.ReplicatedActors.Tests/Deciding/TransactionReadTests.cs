@@ -32,6 +32,39 @@ public sealed class TransactionReadTests : WorkerTests
         Now(Begin(1, async context => $"{(await context.Get<Worker>(name).ReadAsync(new GetCount())).Answer}")[0]));
 
     [Fact]
+    public void A_reading_fails_after_an_event_of_the_transaction_because_that_has_no_position_yet()
+    {
+        var publish = Script((_, own) =>
+        {
+            own.Publish(new Add(1));
+            return Task.FromResult("");
+        });
+
+        var all = Begin(1, async context =>
+        {
+            await context.Get<Worker>("k/a").AskAsync(new Work(publish));
+            return $"{await context.Get<Worker>("k/a").ReadAsync(new GetCount())}";
+        });
+
+        Assert.Contains("no position until the commit", Thrown<ActorFailedException>(all[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_reading_of_a_waiting_caller_that_the_transaction_has_changed_is_refused_as_a_cycle()
+    {
+        var readBack = Script(async (_, own) => $"{await own.Get<Worker>("k/a").ReadAsync(new GetCount())}");
+        var passOn = Script((_, own) => own.Get<Worker>("k/b").AskAsync(new Work(readBack)));
+
+        var all = Begin(1, async context =>
+        {
+            await context.Get<Worker>("k/a").AskAsync(new Add(1));
+            return await context.Get<Worker>("k/a").AskAsync(new Work(passOn));
+        });
+
+        Assert.Contains("would wait for each other", Thrown<ActorRefusedException>(all[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Those_that_list_actors_take_turns()
     {
         var all = Begin(6, async context =>
