@@ -33,8 +33,11 @@ internal sealed class CommandKeeper(
     private IDisposable? _timer;
     private volatile bool _isOver;
 
-    /// <summary>A tick never comes again. Thread-safe.</summary>
-    public static bool IsNeededBy(ActorJob job) => job.Host.IsArchived && job.Timer is null;
+    /// <summary>
+    /// A tick never comes again. Saved answers to queries hold only until another command of the actor acts on the same ones, and
+    /// their record shares their commit. Thread-safe.
+    /// </summary>
+    public static bool IsNeededBy(ActorJob job, bool savesAnswers) => (job.Host.IsArchived || savesAnswers) && job.Timer is null;
 
     /// <summary>Appends a job's record, and then says whether that is committed.</summary>
     public void Open(ActorJob job, Action<bool> onSettled)

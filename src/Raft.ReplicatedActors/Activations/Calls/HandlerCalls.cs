@@ -28,6 +28,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private int _open;
     private bool _hasReturned;
     private volatile bool _isParallel;
+    private volatile bool _savesAnswers;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
@@ -338,8 +339,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     {
         var (index, noted) = key is null ? Repeatable.Register(call) : default;
         if (noted is { Outcome.IsEmpty: false }) return Repeatable.Recall(call, noted);
-        var opened = CommandKeeper.IsNeededBy((ActorJob)job) ? Repeatable.OpenOnce(OpenAsync) : Task.CompletedTask;
-        await Repeatable.SaveQueriesAsync(call, noted, SaveAfterAsync).ConfigureAwait(true);
+        var saved = Repeatable.SaveQueriesAsync(call, noted, SaveAfterAsync);
+        var opened = CommandKeeper.IsNeededBy((ActorJob)job, _savesAnswers) ? Repeatable.OpenOnce(OpenAsync) : Task.CompletedTask;
+        await saved.ConfigureAwait(true);
         await opened.ConfigureAwait(true);
         var (outcome, mayBeOnItsWay) = await SendUntilAnsweredAsync(call, key, consistency: null, stop).ConfigureAwait(true);
         Repeatable.OnAnswered(call, mayBeOnItsWay ? null : index, noted, outcome);
@@ -379,6 +381,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     private async Task SaveAfterAsync(Task previous, List<AwaitedCall> answers)
     {
+        _savesAnswers = true;
         await previous.ConfigureAwait(true);
         await CommitAsync("the answers to its queries", (caller, then) => caller.Sequencer.Queries.Save(caller, answers, then))
             .ConfigureAwait(true);

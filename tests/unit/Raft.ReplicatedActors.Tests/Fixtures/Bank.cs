@@ -56,7 +56,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         (_catalog, _maxActive) = (options.ToCatalog(), maxActive);
         _count = new GroupCount(_catalog.Groups);
         _node = decides ? new FakeNode(() => Now, Keep) : null;
-        if (isArchived) Node.Cluster = new ClusterId("original");
+        if (decides) Node.Cluster = new ClusterId("original");
         _outbox = _node?.Outbox ?? new Outbox();
         _host = new ActorHost
         {

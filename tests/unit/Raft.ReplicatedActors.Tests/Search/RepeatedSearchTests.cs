@@ -34,7 +34,7 @@ public sealed class RepeatedSearchTests
         foreach (var name in "abc") Deployments.Now(bank.Actors.Get<Ticket>($"{name}").AskAsync(new SetDue(bank.Node.UtcNow)));
         bank.Node.HoldsCommits = true;
         var closed = bank.Actors.Get<Desk>("desk").AskAsync(command);
-        for (var entries = 0; entries < 3; entries++) bank.Node.Commit(1);
+        for (var entries = 0; entries < 4; entries++) bank.Node.Commit(1);
         Assert.Equal(2, Deployments.Now(bank.Actors.States<Ticket, TicketState>().By(one => one.Due).Is(null).CountAsync()));
 
         (bank.Now, bank.Node.HoldsCommits) = (TimeSpan.FromSeconds(1), false);
