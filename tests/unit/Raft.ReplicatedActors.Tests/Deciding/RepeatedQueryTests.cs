@@ -146,6 +146,25 @@ public sealed class RepeatedQueryTests : WorkerTests
     }
 
     [Fact]
+    public void A_later_command_waits_for_its_own_answers_too()
+    {
+        _ = WorkAsync("ann", async (_, context) =>
+        {
+            var bob = context.Get<Worker>("bob");
+            await bob.AskAsync(new Add(1 + await bob.AskAsync(new GetCount())));
+            await Gate.Task;
+            return $"{await bob.AskAsync(new Add(10 * await bob.AskAsync(new GetCount())))}";
+        });
+        Node.HoldsCommits = true;
+
+        OpenGate();
+        Assert.DoesNotContain("add 10", Scripts.Seen);
+        Node.Commit();
+
+        Assert.Contains("add 10", Scripts.Seen);
+    }
+
+    [Fact]
     public void Queries_that_no_command_follows_write_nothing()
     {
         Now(Get("bob").AskAsync(new Add(1)));
