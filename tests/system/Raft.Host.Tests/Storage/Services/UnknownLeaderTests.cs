@@ -35,7 +35,11 @@ public sealed class UnknownLeaderTests : IDisposable
         await using (var first = await StartAsync(3))
         {
             await n1.UntilAsync("a", status => status.Members.Count == 2 && !status.IsChangingMembers);
-            await ChangeAsync(n1, MembersChange.Remove(new NodeId("n3")));
+
+            // With two voters, one slow answer of the new member makes the leader step down until the next election.
+            await Eventually.TrueAsync(async () =>
+                await Record.ExceptionAsync(() => ChangeAsync(n1, MembersChange.Remove(new NodeId("n3"))))
+                    is null or MembersRefusedException { Refusal: MembersRefusal.Invalid });
             await n1.UntilAsync("a", status => status.Members.Count == 1 && !status.IsChangingMembers);
         }
 
