@@ -6,7 +6,7 @@ namespace Raft.Analyzers;
 internal static class ActorRules
 {
     private const string Category = "Storage";
-    private const string Docs = "docs/actors.md";
+    private const string Docs = "docs/actors/state.md#what-is-refused";
 
     public static readonly DiagnosticDescriptor Field = New(
         "RAFT007",

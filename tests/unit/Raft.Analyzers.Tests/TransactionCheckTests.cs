@@ -1,7 +1,3 @@
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.Diagnostics;
-using Raft.Analyzers.Generators;
 using Xunit;
 
 namespace Raft.Analyzers.Tests;
@@ -19,7 +15,7 @@ public sealed class TransactionCheckTests
     [InlineData("public async Task Close() => Context.StartTimer(\"t\", TimeSpan.Zero, TimeSpan.FromSeconds(1), () => Pay());")]
     public async Task A_call_that_runs_as_a_transaction_is_not(string members) => Assert.Empty(await ProblemsAsync(members));
 
-    private static async Task<IEnumerable<string>> ProblemsAsync(string members)
+    private static Task<IEnumerable<string>> ProblemsAsync(string members)
     {
         var source = $$"""
             using System;
@@ -30,13 +26,6 @@ public sealed class TransactionCheckTests
             interface ICart : IActor { [Transaction] Task Pay(); Task Close(); }
             class Cart : ReplicatedActor<int>, ICart { public async Task Pay() => State++; {{members}} }
             """;
-        var compilation = CSharpCompilation.Create(
-            "shop",
-            [CSharpSyntaxTree.ParseText(source)],
-            ActorGeneratorTests.References,
-            new(OutputKind.DynamicallyLinkedLibrary));
-        return (await compilation.WithAnalyzers([new ActorInterfaceAnalyzer()]).GetAllDiagnosticsAsync())
-            .Where(one => one.Severity == DiagnosticSeverity.Error || !one.Id.StartsWith("CS", StringComparison.Ordinal))
-            .Select(one => one.Id);
+        return ActorDiagnostics.IdsAsync(source);
     }
 }

@@ -1,7 +1,3 @@
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.Diagnostics;
-using Raft.Analyzers.Generators;
 using Xunit;
 
 namespace Raft.Analyzers.Tests;
@@ -38,7 +34,7 @@ public sealed class WorkerCheckTests
     public async Task Work_that_is_awaited_or_starts_elsewhere_or_calls_no_actor_is_not(string members) =>
         Assert.Empty(await ProblemsAsync(members));
 
-    private static async Task<IEnumerable<string>> ProblemsAsync(string members)
+    private static Task<IEnumerable<string>> ProblemsAsync(string members)
     {
         var source = $$"""
             using System;
@@ -57,13 +53,6 @@ public sealed class WorkerCheckTests
                 {{members}}
             }
             """;
-        var compilation = CSharpCompilation.Create(
-            "shop",
-            [CSharpSyntaxTree.ParseText(source)],
-            ActorGeneratorTests.References,
-            new(OutputKind.DynamicallyLinkedLibrary));
-        return (await compilation.WithAnalyzers([new ActorInterfaceAnalyzer()]).GetAllDiagnosticsAsync())
-            .Where(one => one.Severity == DiagnosticSeverity.Error || !one.Id.StartsWith("CS", StringComparison.Ordinal))
-            .Select(one => one.Id);
+        return ActorDiagnostics.IdsAsync(source);
     }
 }
