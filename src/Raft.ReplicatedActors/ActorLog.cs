@@ -121,6 +121,9 @@ internal static partial class ActorLog
         "The actors of {Group} can now have indexes, projections and stored collections; earlier releases can't run this group.")]
     public static partial void RowsEnabled(ILogger log, string group);
 
+    [LoggerMessage(137, LogLevel.Warning, "This build can't answer some queries, which is logged once. {Why}")]
+    public static partial void QueryUnsupported(ILogger log, string why);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

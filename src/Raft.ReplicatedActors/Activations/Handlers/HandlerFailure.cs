@@ -35,7 +35,12 @@ internal static class HandlerFailure
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
-        if (!job.IsAbandoned && !HandlerExceptions.IsDeclared(failure, job.Handler)) job.Scheduler.OnFailure(failure, job.Key);
+
+        // During a deploy, a follower meets this in each query that the leader then answers.
+        if (job.IsQuery && passed is { Setback: Setback.Unsupported } && failure.InnerException is null)
+            job.Scheduler.OnQueryUnsupported(passed.Failed);
+        else if (!job.IsAbandoned && !HandlerExceptions.IsDeclared(failure, job.Handler))
+            job.Scheduler.OnFailure(failure, job.Key);
         else if (job.IsAbandoned && failure is ThreadInterruptedException)
             job.Scheduler.OnFailure(
                 new TimeoutException($"The handler of {job.Call.Type} was blocked here after its time.", failure), job.Key);

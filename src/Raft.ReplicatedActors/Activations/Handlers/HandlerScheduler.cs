@@ -51,6 +51,8 @@ internal sealed class HandlerScheduler(
 
     public Action<string> OnFieldsReset { get; } = ActorLog.OnceEach(why => ActorLog.FieldsReset(host.Log, why));
 
+    public Action<string> OnQueryUnsupported { get; } = ActorLog.OnceEach(why => ActorLog.QueryUnsupported(host.Log, why));
+
     public void Start(HandlerJob job)
     {
         Watch(job);

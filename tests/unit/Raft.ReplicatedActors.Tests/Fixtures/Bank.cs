@@ -268,6 +268,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             case "Switched": Upgrades++; break;
             case "SwitchWaits": Awaited.AddRange((IEnumerable<string>)values["Members"]); break;
             case nameof(ActorLog.Misread) or nameof(ActorLog.RunDiffers): Warnings.Add($"{values["Why"]}"); break;
+            case nameof(ActorLog.QueryUnsupported): Warnings.Add($"query: {values["Why"]}"); break;
             case nameof(ActorLog.LargeState): LargeMembers.Add($"{values["Member"]}"); break;
             case nameof(ActorLog.MessageLost): Lost.Add($"{values["Message"]}: {values["Why"]}"); break;
             default: break;

@@ -59,6 +59,19 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public void The_previous_build_logs_only_once_that_it_cannot_query_a_migrated_actor()
+    {
+        _group.Deploy<SecondCustomer>(OneWay);
+        _group.Gain<SecondCustomer>(1);
+        _group.Deploy<FirstCustomer>();
+
+        for (var i = 0; i < 3; i++) Assert.Throws<ActorFailedException>(() => _group.Show<FirstCustomer>());
+
+        Assert.Empty(_group.Bank.Failures);
+        Assert.Single(_group.Bank.Warnings, line => line.StartsWith("query: The stored state", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void With_a_way_back_the_previous_build_uses_all_actors_that_it_can_represent()
     {
         _group.Deploy<SecondCustomer>(BothWays);
