@@ -45,7 +45,7 @@ internal sealed class CommandSequencer
         Queries = new QueryKeeper(store.Calls, leader);
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
-        _locks = new TransactionLocks(scheduler, Wake);
+        (_locks, Lists) = (new TransactionLocks(scheduler, Wake), new ListLocks(Activations, Wake));
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
@@ -61,6 +61,8 @@ internal sealed class CommandSequencer
     public CrashLoopGuard CrashLoopGuard { get; }
 
     public WaitCycles Cycles { get; }
+
+    public ListLocks Lists { get; }
 
     public OutboxLimits Outbox { get; }
 
@@ -225,6 +227,7 @@ internal sealed class CommandSequencer
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
+        if (job.Transaction is not null) Lists.OnSettled(job.Transaction);
     }
 
     /// <summary>The term is over: nothing that was not applied counts.</summary>
@@ -318,7 +321,12 @@ internal sealed class CommandSequencer
     private void Finish(ActorJob job)
     {
         var transaction = job.Transaction;
-        if (transaction?.Root == job) _locks.Withdraw(transaction);
+        if (transaction?.Root == job)
+        {
+            _locks.Withdraw(transaction);
+            Lists.OnEnding(transaction);
+        }
+
         if (transaction is { Yields: true } && job.Inner is null)
         {
             Repeat(job);
@@ -370,6 +378,7 @@ internal sealed class CommandSequencer
         var activation = job.Activation;
         _unsettled.Add(job);
         if (job.Transaction is null) activation.Unsettled++;
+        else Lists.OnAppended(job.Transaction);
         var isLarge = _writer.Append(job);
         activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
         activation.IsSpoiled |= job.Change.IsDeleted;

@@ -24,7 +24,7 @@ internal interface IActorCalls
     bool Locks(ActorKind kind, string name) => false;
 
     /// <summary>Waits until the caller may list actors.</summary>
-    Task BeforeListingAsync() => Task.CompletedTask;
+    Task BeforeListingAsync(CancellationToken stop) => Task.CompletedTask;
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>

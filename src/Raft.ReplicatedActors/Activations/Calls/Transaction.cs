@@ -28,6 +28,7 @@ internal sealed class Transaction(ActorJob root, string? key)
     private int _calls;
     private int _unanswered;
     private long _bytes;
+    private bool _createsOrDeletes;
 
     /// <summary>Why the transaction can't commit, whatever its handler does.</summary>
     private string? _failure;
@@ -52,6 +53,12 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// Whether it gives way in a deadlock: nothing of this run counts, and its command runs again. Thread-safe.
     /// </summary>
     public bool Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether it has begun to list actors. Thread-safe.</summary>
+    public bool Lists { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>Once its handler has ended: the key of its lock for lists if it creates or deletes an actor; else null.</summary>
+    public string? ChangedList { get; private set; }
 
     /// <summary>The calls of a handler outside it to which it gives way.</summary>
     public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
@@ -86,13 +93,17 @@ internal sealed class Transaction(ActorJob root, string? key)
     public async Task LockFirstAsync()
     {
         foreach (var (kind, name) in root.FirstLocks.Select(ActorKey.Parse))
-            await LockAsync(root, kind, name).ConfigureAwait(true);
+            await LockAsync(root, kind, name, CancellationToken.None).ConfigureAwait(true);
     }
 
     /// <summary>
     /// An actor that does not exist yet can't be locked, so those that list actors take turns. On the handler's thread.
     /// </summary>
-    public Task LockListsAsync(ActorJob caller) => key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.ListLock, key);
+    public Task LockListsAsync(ActorJob caller, CancellationToken stop)
+    {
+        Lists = true;
+        return key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.ListLock, key, stop);
+    }
 
     public void Hold(Activation activation)
     {
@@ -125,20 +136,8 @@ internal sealed class Transaction(ActorJob root, string? key)
         ActorJob caller, Call call, IdempotencyKey? idempotencyKey, bool isCommand, CancellationToken stop)
     {
         Accept(caller, call, isCommand && idempotencyKey is not null);
-        stop.ThrowIfCancellationRequested();
         if (caller.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
-        Outcome answer;
-        try
-        {
-            answer = await caller.JoinAsync(call, isCommand).WaitAsync(stop).ConfigureAwait(true);
-        }
-        catch (OperationCanceledException)
-        {
-            // The call goes on, so a handler that catches this can't know what it would commit.
-            var why = $"{caller.Key} stopped waiting for {call.Type}, so the transaction has no effect.";
-            caller.Scheduler.Turns.Post(() => _failure ??= why);
-            throw;
-        }
+        var answer = await JoinAsync(caller, call, isCommand, stop).ConfigureAwait(true);
 
         // A handler must not take a deadlock for a refusal or a failure of its callee.
         return Yields
@@ -165,6 +164,7 @@ internal sealed class Transaction(ActorJob root, string? key)
         if (job.IsQuery) return job.Outcome;
         if (caller.Activation.Running != caller) _failure ??= NotAwaited(caller);
         caller.HasInnerChanges = true;
+        _createsOrDeletes |= CreatesOrDeletes(job);
         job.Change.Follows = !_changed.Add(job.Activation);
         job.Activation.IsSpoiled |= job.Change.IsDeleted;
         Changes.Add(job.Change);
@@ -174,6 +174,14 @@ internal sealed class Transaction(ActorJob root, string? key)
         _bytes += job.Change.CalculateSize();
         if (_bytes > Decisions.Changes.MaxBytes) _failure ??= Decisions.Changes.TooLarge(root).Message;
         return job.Outcome;
+    }
+
+    /// <summary>The command's handler has ended, and the transaction may still give way.</summary>
+    public void Prepare()
+    {
+        var mayCommit = _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
+        if (key is not null && mayCommit && (_createsOrDeletes || CreatesOrDeletes(root)))
+            ChangedList = ActorKey.Of(ActorKey.ListLock, key);
     }
 
     /// <summary>The command's handler has ended. All actors wait for the decision, and go on from what is committed.</summary>
@@ -204,12 +212,31 @@ internal sealed class Transaction(ActorJob root, string? key)
     }
 
     /// <summary>Makes a call that has no handler.</summary>
-    private async Task LockAsync(ActorJob caller, string kind, string name)
+    private async Task LockAsync(ActorJob caller, string kind, string name, CancellationToken stop)
     {
-        await caller.JoinAsync(new Call { Kind = kind, Name = name, Chain = { caller.Key } }, isCommand: false)
+        await JoinAsync(caller, new Call { Kind = kind, Name = name, Chain = { caller.Key } }, isCommand: false, stop)
             .ConfigureAwait(true);
         if (Yields || caller.IsEnded) throw new OperationCanceledException(Ended);
     }
+
+    private async Task<Outcome> JoinAsync(ActorJob caller, Call call, bool isCommand, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        try
+        {
+            return await caller.JoinAsync(call, isCommand).WaitAsync(stop).ConfigureAwait(true);
+        }
+        catch (OperationCanceledException)
+        {
+            // The call goes on, so a handler that catches this can't know what it would commit.
+            var awaited = call.Kind == ActorKey.ListLock ? "a list of actors" : call.Type;
+            var why = $"{caller.Key} stopped waiting for {awaited}, so the transaction has no effect.";
+            caller.Scheduler.Turns.Post(() => _failure ??= why);
+            throw;
+        }
+    }
+
+    private static bool CreatesOrDeletes(ActorJob job) => job.Before.HasValue != job.After.HasValue;
 
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";

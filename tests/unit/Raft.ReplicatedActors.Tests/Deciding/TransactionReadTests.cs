@@ -96,11 +96,96 @@ public sealed class TransactionReadTests : WorkerTests
         Assert.Equal(("00", 1), (string.Concat(all.Select(Now)), CountOf("k/1")));
     }
 
-    private static async Task<int> CountAsync(ActorContext context)
+    [Theory]
+    [InlineData("k/open/a", "k/open/a", false)]
+    [InlineData("k/opener", "k/open/a", false)]
+    [InlineData("k/open/a", "k/open/a", true)]
+    [InlineData("k/opener", "k/open/a", true)]
+    public void One_that_creates_or_deletes_an_actor_comes_after_one_that_has_listed(string root, string changed, bool deletes)
+    {
+        Now(Get("k/opener").AskAsync(new Add(1)));
+        Now(Get("k/total").AskAsync(new Add(deletes ? 1 : 0)));
+        if (deletes) Now(Get(changed).AskAsync(new Add(1)));
+        var audit = Begin(1, AuditAsync)[0];
+
+        var change = Change(root, changed, deletes);
+        OpenGate();
+
+        Now(change);
+        Assert.Equal((deletes ? "1 of 1" : "0 of 0", deletes ? 0 : 1), (Now(audit), CountOf("k/total")));
+        Assert.Equal(deletes ? "0 of 0" : "1 of 1", Now(Begin(1, AuditAsync)[0]));
+    }
+
+    [Fact]
+    public void A_list_waits_for_the_commit_of_one_that_has_created_an_actor()
+    {
+        OpenGate();
+        Node.HoldsCommits = true;
+        var change = Change("k/open/a", "k/open/a", deletes: false);
+        var audit = Begin(1, AuditAsync)[0];
+
+        Node.HoldsCommits = false;
+        Node.Commit();
+
+        Now(change);
+        Assert.Equal("1 of 1", Now(audit));
+    }
+
+    [Fact]
+    public void Those_that_only_create_actors_share_a_commit()
+    {
+        Node.HoldsCommits = true;
+
+        Begin(3, context => Task.FromResult(context.Name));
+
+        Assert.Equal(3, Node.Uncommitted);
+    }
+
+    [Fact]
+    public void A_token_ends_the_wait_for_the_turn_to_list_and_fails_the_transaction()
+    {
+        using var stop = new CancellationTokenSource();
+        var all = Begin(2, async context =>
+        {
+            if (context.Name == "k/0") return await AuditAsync(context);
+            return $"{await Record.ExceptionAsync(() => CountAsync(context, stop.Token))}";
+        });
+
+        stop.Cancel();
+        Node.Run();
+
+        Assert.Contains("stopped waiting for a list", Thrown<ActorFailedException>(all[1]), StringComparison.Ordinal);
+    }
+
+    private static async Task<int> CountAsync(ActorContext context, CancellationToken stop = default)
     {
         var count = 0;
-        await foreach (var _ in context.Actors.ListAsync<Worker>("k/open/")) count++;
+        await foreach (var _ in context.Actors.ListAsync<Worker>("k/open/", cancellationToken: stop)) count++;
         return count;
+    }
+
+    private async Task<string> AuditAsync(ActorContext context)
+    {
+        var count = await CountAsync(context);
+        await Gate.Task;
+        return $"{count} of {await context.Get<Worker>("k/total").AskAsync(new GetCount())}";
+    }
+
+    /// <summary>Creates or deletes an actor, and keeps their total, in a transaction that lists nothing.</summary>
+    private Task<string> Change(string root, string changed, bool deletes)
+    {
+        var own = Script((_, context) =>
+        {
+            if (deletes) context.Delete();
+            return Task.FromResult("");
+        });
+        return Get(root).AskAsync(new WorkTogether(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("k/total").AskAsync(new Add(deletes ? -1 : 1));
+            if (root != changed) return await context.Get<Worker>(changed).AskAsync(new Work(own));
+            if (deletes) context.Delete();
+            return "";
+        })));
     }
 
     private Task<string>[] Begin(int count, Func<ActorContext, Task<string>> script) =>
