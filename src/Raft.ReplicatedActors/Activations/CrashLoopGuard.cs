@@ -147,7 +147,10 @@ internal sealed class CrashLoopGuard(
         var wait = Grace * (1 << doublings);
         var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - scheduler.Turns.Now;
         if (left <= TimeSpan.Zero) return Begin(job);
-        if (left > Grace && !IsOfCaller(job)) return Verdict.PutOff;
+
+        // A message that left the queue would count as given up, and lose the reservation of its actor.
+        var mayStay = job.Sequencer.Commands.IsReserved(job.Key) ? RestartTime : Grace;
+        if (left > mayStay && !IsOfCaller(job)) return Verdict.PutOff;
         _waiting[job.AttemptId] = job.Activation;
         _timer ??= scheduler.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
         return Verdict.Wait;

@@ -266,7 +266,10 @@ internal sealed partial class RaftClientActor(
                 request.Fail(new RaftUnavailableException($"{readOnly.Reason} {effect}") { Code = readOnly.Code });
                 break;
             case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason) { IsFinal = true }); break;
-            default: request.Fail(new OverloadedException("The leader's queue is full; try again after a pause.")); break;
+            default:
+                request.Fail(new OverloadedException(
+                    "The leader's queue is full, or it has put the request off; try again after a pause."));
+                break;
         }
 
         Remove(request);

@@ -5,6 +5,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Tests.Deciding;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Raft.ReplicatedActors.Tests.Time;
 using Xunit;
@@ -225,6 +226,37 @@ public sealed class CrashLoopGuardTests : IDisposable
         await _bank.Inspector.Messages.DiscardAsync(parked.Kind, parked.Name, parked.Id);
         _bank.At(5001);
         Assert.Equal(["ring 5001"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_message_that_waits_for_a_report_keeps_the_reservation_of_its_actor()
+    {
+        var (scripts, goesOn) = (new Deciding.Scripts(), new TaskCompletionSource());
+        scripts.ByName["next"] = async (state, context) =>
+        {
+            var number = await context.Get<Worker>("cell").AskAsync(new GetCount());
+            await context.Get<Worker>("log").AskAsync(new Add(1));
+            await goesOn.Task;
+            await context.Get<Worker>("cell").AskAsync(new Add(1));
+            return state.Text += number;
+        };
+        var services = new ServiceCollection().AddSingleton(scripts).AddScoped<Tool>();
+        using var bank = new Bank(
+            options => options.Add<Worker>().PlaceBy<Worker>(_ => "k"), decides: true, services: services, notesAttempts: true);
+        await bank["a"].TellAsync(new Deposit(1));
+        var message = bank.Catalog.CallOf(bank.Catalog.KindOf(typeof(Worker)), "desk", new Work("next"), key: null);
+        (message.Source, message.Effect) = ("1@other", ActorKey.Bytes(Guid.AllBitsSet));
+        var sent = bank.Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = message }.ToByteArray());
+        bank.Node.FailOver();
+        bank.Node.FailOver();
+
+        bank.At(3);
+        var other = bank.Actors.Get<Worker>("desk").AskAsync(new Work("next"));
+        goesOn.SetResult();
+        bank.At(30);
+
+        Assert.True(sent.IsCompletedSuccessfully);
+        Assert.Equal("01", await other);
     }
 
     [Fact]
