@@ -41,6 +41,13 @@ internal sealed class ActorJob(
     /// <summary>Whether the command is a message of an actor or a reminder, which nobody else would send again.</summary>
     public override bool IsDurable => Retried is not null || Dated is not null || Call.Source.Length > 0;
 
+    public override bool RunsOnlyFilters => FilterRuns.Is(Call);
+
+    /// <summary>
+    /// A query has an object of its own also within a transaction, or it would read what it cached before the last command.
+    /// </summary>
+    public bool UsesCommandObject => !IsQuery && !RunsOnlyFilters;
+
     /// <summary>Whether the command may come again after its handler has failed.</summary>
     public bool MayBeRetried => IsDurable || Call.IsRetried;
 
@@ -117,7 +124,8 @@ internal sealed class ActorJob(
         || (Timer is not null && activation.ChangesTimers);
 
     /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
-    public bool CanFollow => HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty && !IsMarked && Timer is null;
+    public bool CanFollow =>
+        HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty && !IsMarked && Timer is null && !RunsOnlyFilters;
 
     /// <summary>The job that this one starts when it ends, so that a busy actor does not wait for the turn each time.</summary>
     public ActorJob? Follower { get; set; }

@@ -45,7 +45,7 @@ internal sealed class CommandSequencer
         Queries = new QueryKeeper(store.Calls, leader);
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
-        (_locks, Lists) = (new TransactionLocks(scheduler, Wake), new ListLocks(Activations, Wake));
+        (_locks, KeyLocks) = (new TransactionLocks(scheduler, Wake), new KeyLocks(Activations, Wake));
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
@@ -62,7 +62,7 @@ internal sealed class CommandSequencer
 
     public WaitCycles Cycles { get; }
 
-    public ListLocks Lists { get; }
+    public KeyLocks KeyLocks { get; }
 
     public OutboxLimits Outbox { get; }
 
@@ -132,7 +132,7 @@ internal sealed class CommandSequencer
         var own = call.Type == OwnHandler.Importing.Name ? OwnHandler.Importing : timer?.Handler;
         var found = own is not null && _scheduler.Catalog.Find(call.Kind) is { } kind
             ? (kind, own)
-            : _scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
+            : _scheduler.Catalog.FindHandler(FilterRuns.Unmarked(call), isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
         if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
         var job = new ActorJob(this, _scheduler, activation, call, found)
@@ -204,7 +204,7 @@ internal sealed class CommandSequencer
 
         activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
         if (activation.Running is { } follower) _scheduler.Watch(follower);
-        else if (job.IsQuery) _scheduler.End(job.Kept);
+        else if (!job.UsesCommandObject) _scheduler.End(job.Kept);
         else activation.Instance = job.Kept;
         Finish(job);
         Pump(activation);
@@ -227,7 +227,7 @@ internal sealed class CommandSequencer
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
-        if (job.Transaction is not null) Lists.OnSettled(job.Transaction);
+        if (job.Transaction is not null) KeyLocks.OnSettled(job.Transaction);
     }
 
     /// <summary>The term is over: nothing that was not applied counts.</summary>
@@ -305,14 +305,13 @@ internal sealed class CommandSequencer
     private void Start(ActorJob job)
     {
         var activation = job.Activation;
-
-        // A query has an object of its own also within a transaction, or it would read what it cached before the last command.
-        job.Give(activation.Tentative, job.IsQuery ? null : activation.Instance);
-        if (!job.IsQuery) activation.Instance = null;
+        job.Give(activation.Tentative, job.UsesCommandObject ? activation.Instance : null);
+        if (job.UsesCommandObject) activation.Instance = null;
+        if (job.Transaction?.Root == job) KeyLocks.OnStarting(job.Transaction);
         activation.Running = job;
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
-        else if (job.Inner is null) job.AddFollowers();
+        else if (job.Inner is null && job.UsesCommandObject) job.AddFollowers();
         if (CallHold.CanCall(job.Handler)) Queries.Load(job);
         _scheduler.Start(job);
     }
@@ -324,7 +323,7 @@ internal sealed class CommandSequencer
         if (transaction?.Root == job)
         {
             _locks.Withdraw(transaction);
-            Lists.OnEnding(transaction);
+            KeyLocks.OnEnding(transaction);
         }
 
         if (transaction is { Yields: true } && job.Inner is null)
@@ -378,7 +377,7 @@ internal sealed class CommandSequencer
         var activation = job.Activation;
         _unsettled.Add(job);
         if (job.Transaction is null) activation.Unsettled++;
-        else Lists.OnAppended(job.Transaction);
+        else KeyLocks.OnAppended(job.Transaction);
         var isLarge = _writer.Append(job);
         activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
         activation.IsSpoiled |= job.Change.IsDeleted;

@@ -23,7 +23,7 @@ internal sealed class JobPicker(
     /// <summary>Takes the next job from the actor's queues; null if there is none, or it must wait.</summary>
     public ActorJob? Next(Activation activation)
     {
-        if (sequencer.Lists.MustWait(activation)) return null;
+        if (sequencer.KeyLocks.MustWait(activation)) return null;
         if (activation.Holder is { } holder) return NextOf(holder, activation);
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);

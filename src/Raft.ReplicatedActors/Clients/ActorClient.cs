@@ -79,6 +79,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
 
         var call = catalog.CallOf(kind, name, query, key: null);
+        if (OfHandler is { } calls) await calls.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
         try
         {
             var outcome = await Filters.OutgoingAsync(
@@ -322,12 +323,27 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return result;
     }
 
-    /// <summary>A repeated key is answered without the handler, and so without the filters that stand before it.</summary>
+    /// <summary>
+    /// A repeated key is answered without the handler, and so without the filters that stand before it. Those of a transaction
+    /// run as one, so that their calls keep their locks, unless the leader has an earlier release.
+    /// </summary>
     private async Task AuthorizeAsync(int slot, Call call, CancellationToken cancellationToken)
     {
-        var query = new ActorQuery { Authorize = call }.ToByteArray();
-        var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);
-        _ = Outcomes.ResultOf((await asked.ConfigureAwait(false)).Answer);
+        Outcome? outcome = null;
+        if (catalog.Find(call.Kind)!.Find(call.Type, call.FullType) is { IsTransaction: true })
+        {
+            var applied = await ProposeAsync(slot, FilterRuns.Of(call), key: null, cancellationToken).ConfigureAwait(false);
+            outcome = Outcomes.Parse(applied.Result);
+        }
+
+        if (outcome is null or { Setback: Setback.Unsupported })
+        {
+            var query = new ActorQuery { Authorize = call }.ToByteArray();
+            var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);
+            outcome = Outcomes.Parse((await asked.ConfigureAwait(false)).Answer);
+        }
+
+        _ = Outcomes.ResultOf(outcome);
     }
 
     /// <summary>Once a group has had a leader, the other nodes are there, and elections take their usual time.</summary>

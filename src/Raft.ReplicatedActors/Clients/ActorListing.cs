@@ -26,7 +26,7 @@ internal sealed class ActorListing(Router router, Func<int, AskGroup> asking, Li
         IActorCalls? ofHandler,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (ofHandler is not null) await ofHandler.BeforeListingAsync(cancellationToken).ConfigureAwait(true);
+        if (ofHandler is not null) await ofHandler.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
         var (listing, last) = (new ActorListing(router, asking, list), list.After);
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         await listing.FetchAsync([SlotRange.All(router.Groups)], last, cancellationToken).ConfigureAwait(false);

@@ -23,8 +23,8 @@ internal interface IActorCalls
     /// <summary>Whether the query of a <c>ReadAsync</c> becomes a part of a transaction.</summary>
     bool Locks(ActorKind kind, string name) => false;
 
-    /// <summary>Waits until the caller may list actors.</summary>
-    Task BeforeListingAsync(CancellationToken stop) => Task.CompletedTask;
+    /// <summary>Waits until the caller may make a read that its transaction, if it has one, does not lock.</summary>
+    Task BeforeUnlockedReadAsync(CancellationToken stop) => Task.CompletedTask;
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>

@@ -142,7 +142,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>
     public int SlotOf(string kind, string name) =>
-        Slot.Of(kind == ActorKey.ListLock ? name : Find(kind)?.AffinityKeyOf(name) ?? ActorKey.Of(kind, name), Groups);
+        Slot.Of(kind == ActorKey.KeyLock ? name : Find(kind)?.AffinityKeyOf(name) ?? ActorKey.Of(kind, name), Groups);
 
     /// <summary>Returns the slot of an actor; null if the name has no affinity key.</summary>
     public int? FindSlotOf(string kind, string name)

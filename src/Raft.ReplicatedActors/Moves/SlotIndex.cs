@@ -45,7 +45,7 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     public void Add(string key)
     {
         var (kind, name) = ActorKey.Parse(key);
-        if (kind != ActorKey.ListLock && catalog.FindSlotOf(kind, name) is { } slot && Slots.Contains(slot))
+        if (kind != ActorKey.KeyLock && catalog.FindSlotOf(kind, name) is { } slot && Slots.Contains(slot))
             _keys.Add((slot, key));
     }
 

@@ -117,8 +117,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     public bool Locks(ActorKind kind, string name) => Joined?.TakesReading(job, kind, name) == true;
 
-    public Task BeforeListingAsync(CancellationToken stop) =>
-        Joined is { } transaction && !job.IsEnded ? transaction.LockListsAsync((ActorJob)job, stop) : Task.CompletedTask;
+    public Task BeforeUnlockedReadAsync(CancellationToken stop) =>
+        Joined is { } transaction && !job.IsEnded ? transaction.LockKeyAsync((ActorJob)job, stop) : Task.CompletedTask;
 
     /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
     public IReadOnlyList<string> Awaiting()

@@ -28,7 +28,6 @@ internal sealed class Transaction(ActorJob root, string? key)
     private int _calls;
     private int _unanswered;
     private long _bytes;
-    private bool _createsOrDeletes;
 
     /// <summary>Why the transaction can't commit, whatever its handler does.</summary>
     private string? _failure;
@@ -54,11 +53,14 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// </summary>
     public bool Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether it has begun to list actors. Thread-safe.</summary>
-    public bool Lists { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <summary>Whether it has begun to read what it can't lock. Thread-safe.</summary>
+    public bool ReadsUnlocked { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Once its handler has ended: the key of its lock for lists if it creates or deletes an actor; else null.</summary>
-    public string? ChangedList { get; private set; }
+    /// <summary>The key of its lock among the <see cref="KeyLocks"/>; null without an affinity key.</summary>
+    public string? KeyLock { get; } = key is null ? null : ActorKey.Of(ActorKey.KeyLock, key);
+
+    /// <summary>Once its handler has ended: whether it has succeeded so far.</summary>
+    public bool MayCommit => _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
 
     /// <summary>The calls of a handler outside it to which it gives way.</summary>
     public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
@@ -97,12 +99,12 @@ internal sealed class Transaction(ActorJob root, string? key)
     }
 
     /// <summary>
-    /// An actor that does not exist yet can't be locked, so those that list actors take turns. On the handler's thread.
+    /// Waits until no other transaction of its key can commit, before a read that locks no actor. On the handler's thread.
     /// </summary>
-    public Task LockListsAsync(ActorJob caller, CancellationToken stop)
+    public Task LockKeyAsync(ActorJob caller, CancellationToken stop)
     {
-        Lists = true;
-        return key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.ListLock, key, stop);
+        ReadsUnlocked = true;
+        return key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.KeyLock, key, stop);
     }
 
     public void Hold(Activation activation)
@@ -164,7 +166,6 @@ internal sealed class Transaction(ActorJob root, string? key)
         if (job.IsQuery) return job.Outcome;
         if (caller.Activation.Running != caller) _failure ??= NotAwaited(caller);
         caller.HasInnerChanges = true;
-        _createsOrDeletes |= CreatesOrDeletes(job);
         job.Change.Follows = !_changed.Add(job.Activation);
         job.Activation.IsSpoiled |= job.Change.IsDeleted;
         Changes.Add(job.Change);
@@ -174,14 +175,6 @@ internal sealed class Transaction(ActorJob root, string? key)
         _bytes += job.Change.CalculateSize();
         if (_bytes > Decisions.Changes.MaxBytes) _failure ??= Decisions.Changes.TooLarge(root).Message;
         return job.Outcome;
-    }
-
-    /// <summary>The command's handler has ended, and the transaction may still give way.</summary>
-    public void Prepare()
-    {
-        var mayCommit = _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
-        if (key is not null && mayCommit && (_createsOrDeletes || CreatesOrDeletes(root)))
-            ChangedList = ActorKey.Of(ActorKey.ListLock, key);
     }
 
     /// <summary>The command's handler has ended. All actors wait for the decision, and go on from what is committed.</summary>
@@ -229,14 +222,12 @@ internal sealed class Transaction(ActorJob root, string? key)
         catch (OperationCanceledException)
         {
             // The call goes on, so a handler that catches this can't know what it would commit.
-            var awaited = call.Kind == ActorKey.ListLock ? "a list of actors" : call.Type;
+            var awaited = call.Kind == ActorKey.KeyLock ? "its turn to read" : call.Type;
             var why = $"{caller.Key} stopped waiting for {awaited}, so the transaction has no effect.";
             caller.Scheduler.Turns.Post(() => _failure ??= why);
             throw;
         }
     }
-
-    private static bool CreatesOrDeletes(ActorJob job) => job.Before.HasValue != job.After.HasValue;
 
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";

@@ -70,7 +70,9 @@ internal sealed class WrittenAction : RecordedAction
     private static void Accept(HandlerJob job, ActorEffect effect)
     {
         if (effect.Call is { } call) AddRequest(job, call, isLater: call.Reminder.Length > 0);
-        ((ActorJob)job).Sequencer.Outbox.Require(job.Key, effect.Call);
+
+        // The filters of a repeated command may run as a query, and their messages are never sent.
+        (job as ActorJob)?.Sequencer.Outbox.Require(job.Key, effect.Call);
     }
 
     /// <summary>A reminder only links to its origin: one that sets itself again would make a trace without an end.</summary>

@@ -347,8 +347,8 @@ internal abstract class HandlerJob(
 
     private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance? instance)
     {
-        if (instance is null) return default;
         if (this is ActorJob { FirstLocks.Count: > 0 }) await Transaction!.LockFirstAsync().ConfigureAwait(true);
+        if (instance is null) return default;
         if (FollowsDeactivation && instance.Key is null)
         {
             await scheduler.Deactivations.WaitAsync(this).ConfigureAwait(true);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Protocol;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Typed;
@@ -13,6 +14,9 @@ public sealed class TransactionFilterTests
         Task Take();
 
         Task<int> Add(int amount);
+
+        [OneWay]
+        Task Note();
     }
 
     [Fact]
@@ -26,6 +30,68 @@ public sealed class TransactionFilterTests
 
             Assert.Equal(1, await test.Actors.Get<ISeat>("taken").Add(0));
         });
+
+    [Fact]
+    public void The_filters_of_a_repeated_transaction_run_as_a_transaction_and_its_handler_does_not_run() => Simulate
+        .Actors(actors => actors.Add<Seat>().PlaceBy<Seat>(_ => "hall"))
+        .Services(services => services.AddSingleton<IActorFilter, Charging>())
+        .Test(async test =>
+        {
+            var once = test.Actors.Get<ISeat>("desk").WithIdempotencyKey(new IdempotencyKey("k"));
+            Task BookAs(string user)
+            {
+                RequestContext.Set("user", user);
+                return once.Book(refuses: false);
+            }
+
+            await BookAs("ann");
+            await Assert.ThrowsAsync<ActorRefusedException>(() => BookAs("stranger"));
+            await BookAs("bob");
+
+            Assert.Equal((2, 1), (await test.Actors.Get<ISeat>("charged").Add(0), await test.Actors.Get<ISeat>("a").Add(0)));
+        });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_one_way_call_of_a_filter_is_sent_once_for_a_repeated_command(bool isTransaction) => Simulate
+        .Actors(actors => actors.Add<Seat>().PlaceBy<Seat>(_ => "hall"))
+        .Services(services => services.AddSingleton<IActorFilter, Noting>())
+        .Test(async test =>
+        {
+            var once = test.Actors.Get<ISeat>("desk").WithIdempotencyKey(new IdempotencyKey("k"));
+            foreach (var trace in "first second".Split(' '))
+            {
+                RequestContext.Set("trace", trace);
+                await (isTransaction ? once.Book(refuses: false) : once.Take());
+            }
+
+            await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+            Assert.Equal(1, await test.Actors.Get<ISeat>("notes").Add(0));
+        });
+
+    public sealed class Charging(IServiceProvider services) : IActorFilter
+    {
+        public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            if (message.Name == "desk")
+            {
+                await services.GetRequiredService<IActorClient>().Get<ISeat>("charged").Add(1);
+                if (RequestContext.Get("user") is "stranger") throw new ActorRefusedException("Not for you.");
+            }
+
+            await proceed();
+        }
+    }
+
+    public sealed class Noting(IServiceProvider services) : IActorFilter
+    {
+        public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            await proceed();
+            if (message.Name == "desk") await services.GetRequiredService<IActorClient>().Get<ISeat>("notes").Note();
+        }
+    }
 
     public sealed class Counting(IServiceProvider services) : IActorFilter
     {
@@ -46,6 +112,8 @@ public sealed class TransactionFilterTests
         }
 
         public async Task Take() => State++;
+
+        public async Task Note() => State++;
 
         public async Task<int> Add(int amount) => State += amount;
     }

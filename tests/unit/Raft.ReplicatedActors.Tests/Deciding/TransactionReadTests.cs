@@ -106,9 +106,12 @@ public sealed class TransactionReadTests : WorkerTests
         Now(Get("k/opener").AskAsync(new Add(1)));
         Now(Get("k/total").AskAsync(new Add(deletes ? 1 : 0)));
         if (deletes) Now(Get(changed).AskAsync(new Add(1)));
+        var hasListed = new TaskCompletionSource();
+        var change = Change(root, changed, deletes, hasListed.Task);
         var audit = Begin(1, AuditAsync)[0];
 
-        var change = Change(root, changed, deletes);
+        hasListed.SetResult();
+        Node.Run();
         OpenGate();
 
         Now(change);
@@ -121,7 +124,7 @@ public sealed class TransactionReadTests : WorkerTests
     {
         OpenGate();
         Node.HoldsCommits = true;
-        var change = Change("k/open/a", "k/open/a", deletes: false);
+        var change = Change("k/open/a", "k/open/a", deletes: false, Task.CompletedTask);
         var audit = Begin(1, AuditAsync)[0];
 
         Node.HoldsCommits = false;
@@ -129,6 +132,56 @@ public sealed class TransactionReadTests : WorkerTests
 
         Now(change);
         Assert.Equal("1 of 1", Now(audit));
+    }
+
+    [Fact]
+    public void One_that_begins_while_another_has_listed_runs_only_once()
+    {
+        var runs = 0;
+        var all = Begin(2, context => context.Name == "k/0" ? AuditAsync(context) : Task.FromResult($"{++runs}"));
+        Assert.Equal(0, runs);
+
+        OpenGate();
+
+        Assert.Equal(["0 of 0", "1"], all.Select(Now));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("other/a")]
+    public void Those_whose_unlocked_reading_asks_further_actors_take_turns(string? through)
+    {
+        var look = Script(async (_, own) => $"{await own.Get<Worker>("k/sum").AskAsync(new GetCount())}");
+        var all = Begin(4, async context =>
+        {
+            var sum = await context.Get<Worker>(through ?? context.Name).ReadAsync(new Look(look));
+            await Gate.Task;
+            await context.Get<Worker>("k/sum").AskAsync(new Add(1));
+            return sum.Answer;
+        });
+
+        OpenGate();
+
+        Assert.Equal("0123", string.Concat(all.Select(Now)));
+    }
+
+    [Theory]
+    [InlineData("k/a")]
+    [InlineData("k/z")]
+    public void One_that_has_listed_gives_way_to_a_command_that_awaits_another_transaction(string waiter)
+    {
+        var command = WorkAsync(waiter, async (_, context) =>
+        {
+            await Gate.Task;
+            return await context.Get<Worker>("k/t").AskAsync(new WorkTogether(Script((_, _) => Task.FromResult("done"))));
+        });
+        var reader = Begin(1, async context =>
+            $"{await CountAsync(context)} {await context.Get<Worker>(waiter).AskAsync(new Add(1))}")[0];
+
+        OpenGate();
+        for (var i = 0; i < 10; i++) Pass(TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(("done", "0 1"), (Now(command), Now(reader)));
     }
 
     [Fact]
@@ -145,16 +198,20 @@ public sealed class TransactionReadTests : WorkerTests
     public void A_token_ends_the_wait_for_the_turn_to_list_and_fails_the_transaction()
     {
         using var stop = new CancellationTokenSource();
-        var all = Begin(2, async context =>
+        var hasListed = new TaskCompletionSource();
+        var second = Get("k/second").AskAsync(new WorkTogether(Script(async (_, context) =>
         {
-            if (context.Name == "k/0") return await AuditAsync(context);
+            await hasListed.Task;
             return $"{await Record.ExceptionAsync(() => CountAsync(context, stop.Token))}";
-        });
+        })));
+        Begin(1, AuditAsync);
+        hasListed.SetResult();
+        Node.Run();
 
         stop.Cancel();
         Node.Run();
 
-        Assert.Contains("stopped waiting for a list", Thrown<ActorFailedException>(all[1]), StringComparison.Ordinal);
+        Assert.Contains("stopped waiting for its turn", Thrown<ActorFailedException>(second), StringComparison.Ordinal);
     }
 
     private static async Task<int> CountAsync(ActorContext context, CancellationToken stop = default)
@@ -172,7 +229,7 @@ public sealed class TransactionReadTests : WorkerTests
     }
 
     /// <summary>Creates or deletes an actor, and keeps their total, in a transaction that lists nothing.</summary>
-    private Task<string> Change(string root, string changed, bool deletes)
+    private Task<string> Change(string root, string changed, bool deletes, Task begin)
     {
         var own = Script((_, context) =>
         {
@@ -181,6 +238,7 @@ public sealed class TransactionReadTests : WorkerTests
         });
         return Get(root).AskAsync(new WorkTogether(Script(async (_, context) =>
         {
+            await begin;
             await context.Get<Worker>("k/total").AskAsync(new Add(deletes ? -1 : 1));
             if (root != changed) return await context.Get<Worker>(changed).AskAsync(new Work(own));
             if (deletes) context.Delete();
