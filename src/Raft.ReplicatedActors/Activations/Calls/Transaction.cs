@@ -59,8 +59,8 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// <summary>The key of its lock among the <see cref="KeyLocks"/>; null without an affinity key.</summary>
     public string? KeyLock { get; } = key is null ? null : ActorKey.Of(ActorKey.KeyLock, key);
 
-    /// <summary>Once its handler has ended: whether it has succeeded so far.</summary>
-    public bool MayCommit => _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
+    /// <summary>Once its job has ended: whether its handler has run, and has succeeded so far.</summary>
+    public bool MayCommit => root.HasBegun && _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
 
     /// <summary>The calls of a handler outside it to which it gives way.</summary>
     public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
@@ -207,9 +207,12 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// <summary>Makes a call that has no handler.</summary>
     private async Task LockAsync(ActorJob caller, string kind, string name, CancellationToken stop)
     {
-        await JoinAsync(caller, new Call { Kind = kind, Name = name, Chain = { caller.Key } }, isCommand: false, stop)
-            .ConfigureAwait(true);
+        var call = new Call { Kind = kind, Name = name, Chain = { caller.Key } };
+        var answer = await JoinAsync(caller, call, isCommand: false, stop).ConfigureAwait(true);
         if (Yields || caller.IsEnded) throw new OperationCanceledException(Ended);
+
+        // A call that has got its lock finds no handler. The lock of an actor only saves a further run.
+        if (kind == ActorKey.KeyLock && answer.Setback != Setback.Unsupported) _ = Outcomes.ResultOf(answer);
     }
 
     private async Task<Outcome> JoinAsync(ActorJob caller, Call call, bool isCommand, CancellationToken stop)

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -182,6 +184,21 @@ public sealed class TransactionReadTests : WorkerTests
         for (var i = 0; i < 10; i++) Pass(TimeSpan.FromMilliseconds(100));
 
         Assert.Equal(("done", "0 1"), (Now(command), Now(reader)));
+    }
+
+    [Fact]
+    public void A_repeated_message_for_one_is_answered_while_another_has_listed()
+    {
+        var work = new WorkTogether(Script((state, _) => Task.FromResult($"{++state.Count}")));
+        var message = Bank.Catalog.CallOf(Bank.Catalog.KindOf(typeof(Worker)), "k/a", work, key: null);
+        (message.Source, message.Effect) = ("1@other", ActorKey.Bytes(Guid.AllBitsSet));
+        var bytes = new ActorCommand { Groups = 1, Version = 1, Call = message }.ToByteArray();
+        Now(Node.ProposeAsync(bytes));
+        Begin(1, AuditAsync);
+
+        Now(Node.ProposeAsync(bytes));
+
+        Assert.Equal(1, CountOf("k/a"));
     }
 
     [Fact]
