@@ -44,7 +44,9 @@ internal sealed class KeyLocks(ActivationTable activations, Action<Activation> w
     {
         if (transaction.KeyLock is not { } key || activations.Find(key) is not { } found) return false;
         if (found.Holder == transaction || !HasReader(found)) return false;
-        transaction.Root.FirstLocks = [.. transaction.Root.FirstLocks.Prepend(key).Distinct()];
+
+        // An actor to which it has given way stays first: that actor's command may await a transaction that needs this lock.
+        transaction.Root.FirstLocks = [.. transaction.Root.FirstLocks.Union([key])];
         return true;
     }
 }

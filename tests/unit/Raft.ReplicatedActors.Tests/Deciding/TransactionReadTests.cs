@@ -187,6 +187,29 @@ public sealed class TransactionReadTests : WorkerTests
     }
 
     [Fact]
+    public void One_does_not_starve_while_the_commands_of_its_actors_keep_awaiting_others_that_list()
+    {
+        var list = new WorkTogether(Script(async (_, context) => $"{await CountAsync(context)}"));
+        Node.HoldsCommits = true;
+        Task[] load = [.. Enumerable.Range(0, 400).Select(i =>
+            WorkAsync($"k/cart{i % 4}", (_, context) => context.Get<Worker>($"{context.Name}/order").AskAsync(list)))];
+
+        var both = Begin(1, async context =>
+        {
+            await context.Get<Worker>("k/cart0").AskAsync(new Add(1));
+            return $"{await context.Get<Worker>("k/cart1").AskAsync(new Add(1))}";
+        })[0];
+        for (var i = 0; i < 100; i++)
+        {
+            Node.Commit();
+            Pass(TimeSpan.FromMilliseconds(20));
+        }
+
+        Assert.Equal("1", Now(both));
+        Assert.False(load[^1].IsCompleted);
+    }
+
+    [Fact]
     public void A_repeated_message_for_one_is_answered_while_another_has_listed()
     {
         var work = new WorkTogether(Script((state, _) => Task.FromResult($"{++state.Count}")));
