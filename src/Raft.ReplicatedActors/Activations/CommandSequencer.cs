@@ -221,6 +221,7 @@ internal sealed class CommandSequencer
         _reminders.OnSettled(job, isApplied);
         _scheduler.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
+        if (!isApplied && !job.IsIgnored) JobPicker.PreferCopyOf(job);
         if (isApplied) ActivationTimer.OnApplied(job);
         if (isApplied && job.Change.Rows is not null) job.After!.Value.Rows!.Overlay!.OnApplied();
         if (isApplied && job.Change.Inbox?.Kept is { } kept) _scheduler.Host.OnKept(job.Call, kept);

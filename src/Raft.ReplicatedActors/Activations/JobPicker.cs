@@ -63,6 +63,18 @@ internal sealed class JobPicker(
         }
     }
 
+    /// <summary>
+    /// A job's decision has taken no effect, as when its sender has given that request up. If the command has come again, it goes
+    /// next, because the commands that it has awaited stay. A running job's followers must keep their places.
+    /// </summary>
+    public static void PreferCopyOf(ActorJob lost)
+    {
+        if (lost is { Calls: not null, Transaction: null, Activation.Running: null or { Follower: null } }
+            && lost.RepeatableId != Guid.Empty
+            && lost.Activation.Waiting.FirstOrDefault(job => job.RepeatableId == lost.RepeatableId) is { } copy)
+            Prefer(copy);
+    }
+
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
     public bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
         && activation.Waiting.MayExceed(scheduler.Turns, GiveBack);
