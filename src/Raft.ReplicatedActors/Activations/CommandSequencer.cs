@@ -46,6 +46,7 @@ internal sealed class CommandSequencer
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         (_locks, KeyLocks) = (new TransactionLocks(scheduler, Wake), new KeyLocks(Activations, Wake));
+        Readers = new ReaderPrecedence(scheduler.Turns, Wake);
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
@@ -63,6 +64,8 @@ internal sealed class CommandSequencer
     public WaitCycles Cycles { get; }
 
     public KeyLocks KeyLocks { get; }
+
+    public ReaderPrecedence Readers { get; }
 
     public OutboxLimits Outbox { get; }
 
@@ -325,6 +328,7 @@ internal sealed class CommandSequencer
         {
             _locks.Withdraw(transaction);
             KeyLocks.OnEnding(transaction);
+            Readers.OnEnded(transaction);
         }
 
         if (transaction is { Yields: true } && job.Inner is null)

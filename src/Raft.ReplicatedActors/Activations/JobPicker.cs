@@ -28,7 +28,8 @@ internal sealed class JobPicker(
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);
         var job = activation.Joining is [var joining, ..] && !sequencer.Commands.IsReserved(activation.Key) ? joining : null;
-        if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting))
+        if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting)
+            && !sequencer.Readers.HoldsBack(activation.Waiting.Peek()))
             job = activation.Waiting.Peek();
         if (job is null) return null;
         if (activation.Unsettled == 0)

@@ -34,6 +34,9 @@ internal sealed class Transaction(ActorJob root, string? key)
 
     public ActorJob Root => root;
 
+    /// <summary>The affinity key; null if it has none.</summary>
+    public string? Key => key;
+
     public bool IsOver { get; private set; }
 
     public List<Activation> Held { get; } = [];

@@ -210,6 +210,38 @@ public sealed class TransactionReadTests : WorkerTests
     }
 
     [Fact]
+    public void One_that_calls_what_it_has_listed_does_not_starve_while_new_actors_keep_awaiting_transactions()
+    {
+        var place = new WorkTogether(Script((_, _) => Task.FromResult("")));
+        var (checkouts, carts) = (new List<Task<string>>(), 0);
+        void Buy()
+        {
+            _ = Get($"k/open/{carts + 10:000}").AskAsync(new Add(1));
+            checkouts.Add(WorkAsync($"k/open/{carts++:000}", async (_, context) =>
+            {
+                await context.Get<Worker>("other/a").AskAsync(new Add(1));
+                context.Delete();
+                return await context.Get<Worker>($"k/order/{context.Name}").AskAsync(place);
+            }));
+            Node.Commit();
+            Pass(TimeSpan.FromMilliseconds(20));
+        }
+
+        Node.HoldsCommits = true;
+        while (carts < 20) Buy();
+        var discount = Begin(1, async context =>
+        {
+            await foreach (var cart in context.Actors.ListAsync<Worker>("k/open/"))
+                await context.Get<Worker>(cart).AskAsync(new Add(1));
+            return "done";
+        })[0];
+        while (carts < 220) Buy();
+
+        Assert.Equal("done", Now(discount));
+        Assert.All(checkouts[..30], checkout => Assert.True(checkout.IsCompletedSuccessfully));
+    }
+
+    [Fact]
     public void A_repeated_message_for_one_is_answered_while_another_has_listed()
     {
         var work = new WorkTogether(Script((state, _) => Task.FromResult($"{++state.Count}")));

@@ -1,0 +1,58 @@
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// Keeps a transaction that has locked its affinity key from starving. Each command of that key that awaits another transaction
+/// can make it give way, so once it has, no further command that may await begins until it ends. Used on the turn, for one term.
+/// </summary>
+/// <param name="turns">The state machine's turns.</param>
+/// <param name="wake">Makes an actor ask again for its next job.</param>
+internal sealed class ReaderPrecedence(IStateMachineTurns turns, Action<Activation> wake)
+{
+    /// <summary>A command that the reader waits for may itself wait for one that is held back.</summary>
+    private static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>By affinity key: the number of the reader's command, and the actors that wait for it.</summary>
+    private readonly Dictionary<string, (long Reader, HashSet<Activation> Waiting, IDisposable Timer)> _readers = [];
+
+    /// <summary>A run of a transaction has ended.</summary>
+    public void OnEnded(Transaction run)
+    {
+        if (run.Key is not { } key) return;
+        if (_readers.TryGetValue(key, out var known))
+        {
+            if (known.Reader == run.Root.Number && !run.Yields) Release(key);
+        }
+        else if (run is { ReadsUnlocked: true, YieldsTo.Count: > 0 })
+        {
+            _readers[key] = (run.Root.Number, [], turns.Schedule(MaxTime, () => Release(key)));
+        }
+    }
+
+    /// <summary>Whether the next job of an actor must wait. One that an actor of the same key awaits must go on.</summary>
+    public bool HoldsBack(ActorJob job) => _readers.Count > 0 && job.HasHandler && CallHold.CanCall(job.Handler) && Waits(job);
+
+    private bool Waits(ActorJob job)
+    {
+        if (KeyOf(job.Catalog, job.Key) is not { } key || !_readers.TryGetValue(key, out var reader)) return false;
+        if (job.Call.Chain.Any(caller => KeyOf(job.Catalog, caller) == key)) return false;
+        reader.Waiting.Add(job.Activation);
+        return true;
+    }
+
+    private static string? KeyOf(ActorCatalog catalog, string actor) =>
+        UserCode.OrDefault(() => ActorKey.Parse(actor) is var (kind, name) ? catalog.Find(kind)?.AffinityKeyOf(name) : null);
+
+    private void Release(string key)
+    {
+        if (!_readers.Remove(key, out var reader)) return;
+        reader.Timer.Dispose();
+        turns.Post(() =>
+        {
+            foreach (var activation in reader.Waiting) wake(activation);
+        });
+    }
+}
