@@ -46,7 +46,7 @@ internal sealed class CommandSequencer
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         (_locks, KeyLocks) = (new TransactionLocks(scheduler, Wake), new KeyLocks(Activations, Wake));
-        Readers = new ReaderPrecedence(scheduler.Turns, Wake);
+        Readers = new ReaderPrecedence(Activations, scheduler.Turns, Wake);
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);

@@ -242,6 +242,30 @@ public sealed class TransactionReadTests : WorkerTests
     }
 
     [Fact]
+    public void Those_that_wait_to_list_do_not_each_give_way_to_the_next_command_of_a_busy_actor()
+    {
+        var place = new WorkTogether(Script((_, _) => Task.FromResult("")));
+        Node.HoldsCommits = true;
+        for (var i = 0; i < 200; i++) _ = WorkAsync("k/cart", (_, context) => context.Get<Worker>("k/order").AskAsync(place));
+        var runs = 0;
+
+        var all = Begin(10, async context =>
+        {
+            await CountAsync(context);
+            runs++;
+            return $"{await context.Get<Worker>("k/cart").AskAsync(new Add(1))}";
+        });
+        for (var i = 0; i < 300; i++)
+        {
+            Node.Commit();
+            Pass(TimeSpan.FromMilliseconds(10));
+        }
+
+        Assert.All(all, one => Assert.True(one.IsCompletedSuccessfully));
+        Assert.InRange(runs, 10, 12);
+    }
+
+    [Fact]
     public void A_repeated_message_for_one_is_answered_while_another_has_listed()
     {
         var work = new WorkTogether(Script((state, _) => Task.FromResult($"{++state.Count}")));
