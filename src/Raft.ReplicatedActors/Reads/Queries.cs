@@ -142,6 +142,9 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>Null unless later queries get the same state, and this one may pass it to code that is not known.</summary>
         private MemberSnapshot? _members;
 
+        /// <summary>Whether the state is this query's own copy, and its object can keep parts of that.</summary>
+        private bool _mayCacheCopy;
+
         public required IPendingQuery Pending { get; init; }
 
         /// <summary>The position among the actor's events of the state that the handler sees.</summary>
@@ -150,7 +153,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>Returns the query's number on this replica, and the log time of the state.</summary>
         public (long Number, TimeSpan Time) Origin { get; init; }
 
-        /// <summary>Whether the handler has succeeded, and changed neither a shared state nor a field's collection.</summary>
+        /// <summary>Whether the handler has succeeded, and changed nothing that its object would pass on.</summary>
         public bool IsReusable { get; private set; }
 
         public override bool RunsOnlyFilters => Handler is OwnHandler or { IsCommand: true };
@@ -160,7 +163,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
         {
-            IsReusable = _members is not { IsCurrent: false };
+            IsReusable = _members is not { IsCurrent: false } && !CachesChangedCopy(actor);
             if (actor.RequireUnchangedFields is { } check)
             {
                 actor.OnChangedField = _ => IsReusable = false;
@@ -188,6 +191,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
                     actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
             }
 
+            (_mayCacheCopy, actor.HasUsedState) = (instance is { Loaded: null, FilledFrom: not null }, false);
             if (instance.Loaded is var (_, shared) && !Handler.Method.UsesOnlyActors)
                 _members = instance.Members ??= new MemberSnapshot(shared);
         }
@@ -197,5 +201,10 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
             (Outcome, Kept) = (handled.Outcome, instance);
             Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
+
+        /// <summary>A copy that can't be written counts as changed.</summary>
+        private bool CachesChangedCopy(ReplicatedActor actor) => _mayCacheCopy && actor.HasUsedState
+            && Kind.Factory.RefersToState(actor, Host.Services)
+            && !UserCode.OrDefault(() => !this.HasChangedState(actor, Before!.Value));
     }
 }

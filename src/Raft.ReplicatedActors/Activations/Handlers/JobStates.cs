@@ -22,12 +22,25 @@ internal static class JobStates
         job.Catalog.Shapes.StatesOf(job.Kind).Load(actor, stored.State, stored.Shape, job.Scheduler.Shapes.History);
     }
 
+    /// <summary>
+    /// Whether a handler has changed the state. Another build may have written the stored bytes, so they are compared as this
+    /// one writes them, which may load the state anew.
+    /// </summary>
+    public static bool HasChangedState(this HandlerJob job, ReplicatedActor actor, ActorRecord stored)
+    {
+        var now = job.SaveState(actor).State;
+        if (now.Span.SequenceEqual(stored.State.Span)) return false;
+        job.LoadState(actor, stored);
+        return !now.Span.SequenceEqual(job.SaveState(actor).State.Span);
+    }
+
     /// <summary>While a member runs an earlier release, stored collections are written as ordinary ones.</summary>
     public static (ReadOnlyMemory<byte> State, NamedShape Shape) SaveState(this HandlerJob job, ReplicatedActor actor)
     {
         var states = job.Catalog.Shapes.StatesOf(job.Kind);
         if (!states.HasRows) return states.Save(actor);
-        using var rows = RowScopes.Enter(job.Rows, isStoring: job is ActorJob { Sequencer.KeepsRows: true });
+        var isStoring = job is ActorJob { Sequencer.KeepsRows: true } or { IsQuery: true, Before.Rows: not null };
+        using var rows = RowScopes.Enter(job.Rows, isStoring);
         var state = actor.Save(job.Catalog.Codec);
         if (states.Migrations is not [.., { HasWayBack: true }]) return (state, states.Current);
 

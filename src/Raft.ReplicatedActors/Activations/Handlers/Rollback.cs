@@ -45,15 +45,9 @@ internal readonly record struct Rollback(ActorInstance? Next, string? Reset)
         }
     }
 
-    /// <summary>Another build may have written the stored bytes, so they are compared as this one writes them.</summary>
-    private static bool HasChangedState(HandlerJob job, ReplicatedActor actor)
-    {
-        if (job.Before is not { } before) return actor.CurrentState is not null && !IsNew(job, job.SaveState(actor).State);
-        var now = job.SaveState(actor).State;
-        if (now.Span.SequenceEqual(before.State.Span)) return false;
-        job.LoadState(actor, before);
-        return !now.Span.SequenceEqual(job.SaveState(actor).State.Span);
-    }
+    private static bool HasChangedState(HandlerJob job, ReplicatedActor actor) => job.Before is { } before
+        ? job.HasChangedState(actor, before)
+        : actor.CurrentState is not null && !IsNew(job, job.SaveState(actor).State);
 
     private static bool IsNew(HandlerJob job, ReadOnlyMemory<byte> state)
     {

@@ -124,6 +124,21 @@ public sealed class QueryIsolationTests
         Assert.Equal("1,2", await shelf.AskAsync(new Look("")));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2000)]
+    public async Task A_cache_of_parts_of_the_state_is_kept_unless_its_query_has_changed_them(int rows)
+    {
+        using var bank = NewBank<Pricer>(isJson: true);
+        var pricer = bank.Actors.Get<Pricer>("ann");
+        await pricer.TellAsync(new Fill(rows));
+
+        Assert.Equal("101, new", await pricer.AskAsync(new Look("element")));
+
+        Assert.Equal("1, new", await pricer.AskAsync(new Look("nothing")));
+        Assert.Equal("1, known", await pricer.AskAsync(new Look("nothing")));
+    }
+
     [Fact]
     public void A_state_counts_as_immutable_only_if_all_that_it_may_hold_is()
     {
@@ -239,6 +254,37 @@ public sealed class QueryIsolationTests
             {
                 return _cached = "none";
             }
+        }
+    }
+
+    public sealed record Fill(int Rows) : ICommand;
+
+    public sealed class PricerState
+    {
+        public List<Tally> Prices { get; } = [];
+
+        public StoredList<int> Sales { get; } = [];
+
+        public StoredList<int> Returns { get; } = [];
+    }
+
+    public sealed class Pricer : ReplicatedActor<PricerState>
+    {
+        [NotStored]
+        private Tally[]? _sorted;
+
+        public void Handle(Fill fill)
+        {
+            State.Prices.Add(new Tally { Count = 1 });
+            for (var i = 0; i < fill.Rows; i++) State.Sales.Add(i);
+        }
+
+        public string Handle(Look look)
+        {
+            var age = _sorted is null ? "new" : "known";
+            _sorted ??= [.. State.Prices.OrderBy(price => price.Count)];
+            if (look.Mistake == "element") State.Prices[0].Count += 100;
+            return $"{_sorted[0].Count}, {age}";
         }
     }
 
