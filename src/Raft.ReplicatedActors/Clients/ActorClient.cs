@@ -74,7 +74,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         {
             var answer = await QueryAsync<TActor, TAnswer>(name, query, ReadConsistency.Linearizable, cancellationToken)
                 .ConfigureAwait(true);
-            var end = Watches.GetPositionAsync(CursorOf<TActor>(name, after: null), AskingFor<TActor>(name), cancellationToken);
+            var end = Watches.GetPositionAsync(
+                CursorOf<TActor>(name, after: null), AskingFor<TActor>(name), ofHandler: null, cancellationToken);
             return new(answer, await end.ConfigureAwait(true));
         }
 
@@ -98,11 +99,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => Watches.WatchAsync<TActor, TEvent>(
-            () => CursorOf<TActor>(name, after), catalog.Codec, Watching<TActor>(name), cancellationToken);
+            () => CursorOf<TActor>(name, after), catalog.Codec, Watching<TActor>(name), OfHandler, cancellationToken);
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
+        Watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), OfHandler, cancellationToken);
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => ActorListing.ListAsync(
@@ -330,13 +331,14 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     private async Task AuthorizeAsync(int slot, Call call, CancellationToken cancellationToken)
     {
         Outcome? outcome = null;
+        var run = FilterRuns.Of(call);
         if (catalog.Find(call.Kind)!.Find(call.Type, call.FullType) is { IsTransaction: true })
         {
-            var applied = await ProposeAsync(slot, FilterRuns.Of(call), key: null, cancellationToken).ConfigureAwait(false);
+            var applied = await ProposeAsync(slot, run, key: null, cancellationToken).ConfigureAwait(false);
             outcome = Outcomes.Parse(applied.Result);
         }
 
-        if (outcome is null or { Setback: Setback.Unsupported })
+        if (outcome is null || FilterRuns.IsUnknown(run, outcome))
         {
             var query = new ActorQuery { Authorize = call }.ToByteArray();
             var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);

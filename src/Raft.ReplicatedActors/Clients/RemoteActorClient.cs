@@ -83,7 +83,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        _watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
+        _watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), ofHandler: null, cancellationToken);
 
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
@@ -91,6 +91,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
             () => CursorOf<TActor>(name, after),
             new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
             Watching<TActor>(name),
+            ofHandler: null,
             cancellationToken);
 
     public async IAsyncEnumerable<string> ListAsync<TActor>(

@@ -14,6 +14,10 @@ internal static class FilterRuns
 
     public static bool Is(Call call) => call.Type.StartsWith(Mark, StringComparison.Ordinal);
 
+    /// <summary>Whether the leader has found no handler for such a command itself, rather than for a call of a filter.</summary>
+    public static bool IsUnknown(Call run, Outcome outcome) =>
+        outcome.Setback == Setback.Unsupported && outcome.Refused.Contains(run.Type, StringComparison.Ordinal);
+
     /// <summary>Returns a call that names the handler of a command, or the one whose filters it runs.</summary>
     public static Call Unmarked(Call call) =>
         Is(call) ? new Call { Kind = call.Kind, FullType = call.Type[Mark.Length..] } : call;

@@ -17,6 +17,9 @@ public sealed class TransactionFilterTests
 
         [OneWay]
         Task Note();
+
+        [Since(2)]
+        Task Audit();
     }
 
     [Fact]
@@ -51,6 +54,22 @@ public sealed class TransactionFilterTests
             Assert.Equal((2, 1), (await test.Actors.Get<ISeat>("charged").Add(0), await test.Actors.Get<ISeat>("a").Add(0)));
         });
 
+    [Fact]
+    public void They_have_no_effect_if_one_of_their_calls_needs_a_later_version() => Simulate
+        .Actors(actors => actors.Add<Seat>().PlaceBy<Seat>(_ => "hall"))
+        .Services(services => services.AddSingleton<IActorFilter, Charging>())
+        .Test(async test =>
+        {
+            var once = test.Actors.Get<ISeat>("desk").WithIdempotencyKey(new IdempotencyKey("k"));
+            RequestContext.Set("user", "ann");
+            await once.Book(refuses: false);
+
+            RequestContext.Set("user", "auditor");
+            await Assert.ThrowsAsync<ActorRefusedException>(() => once.Book(refuses: false));
+
+            Assert.Equal(1, await test.Actors.Get<ISeat>("charged").Add(0));
+        });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -78,6 +97,8 @@ public sealed class TransactionFilterTests
             {
                 await services.GetRequiredService<IActorClient>().Get<ISeat>("charged").Add(1);
                 if (RequestContext.Get("user") is "stranger") throw new ActorRefusedException("Not for you.");
+                if (RequestContext.Get("user") is "auditor")
+                    await services.GetRequiredService<IActorClient>().Get<ISeat>("audits").Audit();
             }
 
             await proceed();
@@ -114,6 +135,8 @@ public sealed class TransactionFilterTests
         public async Task Take() => State++;
 
         public async Task Note() => State++;
+
+        public async Task Audit() => State++;
 
         public async Task<int> Add(int amount) => State += amount;
     }

@@ -13,6 +13,7 @@ public sealed class FilterRunTests : WorkerTests
         var marked = FilterRuns.Of(new Call { Kind = nameof(Worker), Type = nameof(WorkTogether), FullType = fullType });
 
         Assert.Null(Bank.Catalog.FindHandler(marked, isCommand: true, groupVersion: 1));
+        Assert.True(FilterRuns.IsUnknown(marked, Bank.Catalog.Unknown(marked, groupVersion: 1)));
         Assert.NotNull(Bank.Catalog.FindHandler(FilterRuns.Unmarked(marked), isCommand: true, groupVersion: 1));
     }
 }
