@@ -137,6 +137,56 @@ public sealed class TransactionReadTests : WorkerTests
     }
 
     [Fact]
+    public void A_list_that_has_the_lock_of_its_key_and_waits_for_a_slow_commit_is_not_taken_for_a_cycle()
+    {
+        var mayList = new TaskCompletionSource();
+        var all = Begin(2, async context =>
+        {
+            if (context.Name == "k/1") await mayList.Task;
+            return await AuditAsync(context);
+        });
+        OpenGate();
+        Node.HoldsCommits = true;
+        var change = Change("k/open/a", "k/open/a", deletes: false, Task.CompletedTask);
+
+        mayList.SetResult();
+        for (var i = 0; i < 10; i++) Pass(TimeSpan.FromMilliseconds(100));
+        Node.HoldsCommits = false;
+        Node.Commit();
+
+        Now(change);
+        Assert.Equal(["0 of 0", "1 of 1"], all.Select(Now));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Those_that_read_the_events_of_an_actor_take_turns(bool watches)
+    {
+        var publish = new Work(Script((_, own) =>
+        {
+            own.Publish(new Add(1));
+            return Task.FromResult("");
+        }));
+        var start = Now(Get("k/a").ReadAsync(new GetCount())).Position;
+        Now(Get("k/a").AskAsync(publish));
+        var haveRead = 0;
+
+        var all = Begin(3, async context =>
+        {
+            if (watches) await context.Actors.WatchAsync<Worker, Add>("k/a", start, default).FirstAsync();
+            else await context.Actors.GetPositionAsync<Worker>("k/a", after: null, default);
+            haveRead++;
+            await Gate.Task;
+            return await context.Get<Worker>("k/a").AskAsync(publish);
+        });
+
+        Assert.Equal(1, haveRead);
+        OpenGate();
+        Assert.Equal(["", "", ""], all.Select(Now));
+    }
+
+    [Fact]
     public void One_that_begins_while_another_has_listed_runs_only_once()
     {
         var runs = 0;
