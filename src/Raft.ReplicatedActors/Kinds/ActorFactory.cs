@@ -61,6 +61,10 @@ internal sealed class ActorFactory
     /// </summary>
     public bool RefersToState(ReplicatedActor actor, IServiceProvider? services) => Aliases.Exist(Holders(services), actor);
 
+    /// <summary>Whether one of them has an object that is, or may have been, a part of the state.</summary>
+    public bool MayHoldPartOfState(ReplicatedActor actor, IServiceProvider? services) =>
+        Aliases.MayHaveExisted(Holders(services), actor);
+
     /// <summary>Whether an object has a field or scoped service in which a handler can leave something for the next.</summary>
     public bool CanRemember(IServiceProvider? services) => NotStored.Length > 0 || Holders(services).Length > 0;
 

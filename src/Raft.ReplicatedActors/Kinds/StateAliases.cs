@@ -34,15 +34,26 @@ internal sealed class StateAliases(Type state)
     public bool Exist(FieldInfo[] fields, ReplicatedActor actor)
     {
         if (fields.Length == 0 || _parts.Length == 0) return false;
-        var held = Reach([.. fields.Select(field => field.GetValue(actor))], MaxHeld, out var isWhole);
-        held.RemoveWhere(one => one is Array { Length: 0 } || !_parts.Any(part => part.IsInstanceOfType(one)));
+        var held = Held(fields, actor, out var isWhole);
         return !isWhole || (held.Count > 0 && (Reach([actor.CurrentState], MaxParts, out isWhole).Overlaps(held) || !isWhole));
     }
+
+    /// <summary>Whether one of the fields reaches an object that is or may have been a part of the state.</summary>
+    public bool MayHaveExisted(FieldInfo[] fields, ReplicatedActor actor) =>
+        fields.Length > 0 && _parts.Length > 0 && (Held(fields, actor, out var isWhole).Count > 0 || !isWhole);
 
     /// <summary>Whether a value of this type has no part that can change.</summary>
     public static bool HoldsNothing(Type type) => type.IsPrimitive || type.IsPointer
         || (PlainTypes.IsScalar(type) && type != typeof(byte[]) && type != typeof(Memory<byte>)
             && !type.IsAssignableTo(typeof(JsonNode)));
+
+    /// <summary>Returns the objects behind the fields that have a class of the state.</summary>
+    private HashSet<object> Held(FieldInfo[] fields, ReplicatedActor actor, out bool isWhole)
+    {
+        var held = Reach([.. fields.Select(field => field.GetValue(actor))], MaxHeld, out isWhole);
+        held.RemoveWhere(one => one is Array { Length: 0 } || !_parts.Any(part => part.IsInstanceOfType(one)));
+        return held;
+    }
 
     /// <summary>Code that goes through the actor gets its current state, so the walk ends there.</summary>
     private static HashSet<object> Reach(object?[] roots, int limit, out bool isWhole)

@@ -203,8 +203,11 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         }
 
         /// <summary>A copy that can't be written counts as changed.</summary>
-        private bool CachesChangedCopy(ReplicatedActor actor) => _mayCacheCopy && actor.HasUsedState
-            && Kind.Factory.RefersToState(actor, Host.Services)
-            && !UserCode.OrDefault(() => !this.HasChangedState(actor, Before!.Value));
+        private bool CachesChangedCopy(ReplicatedActor actor)
+        {
+            if (!_mayCacheCopy || !actor.HasUsedState || !Kind.Factory.MayHoldPartOfState(actor, Host.Services)) return false;
+            if (Before?.Rows is not null) Rows.FindsChanges = true;
+            return !UserCode.OrDefault(() => !this.HasChangedState(actor, Before!.Value));
+        }
     }
 }

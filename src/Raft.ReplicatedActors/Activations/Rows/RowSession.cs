@@ -49,7 +49,10 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     /// <summary>Null unless changes are refused; then, whether one was.</summary>
     private bool? _hasRefused;
 
-    public bool KeepsChanges => job is { IsQuery: false };
+    /// <summary>Whether a query's changes are written as those of a command, only to find out whether it has made any.</summary>
+    public bool FindsChanges { get; set; }
+
+    public bool KeepsChanges => FindsChanges || job is { IsQuery: false };
 
     public bool HasNewShape => actor?.Shape != scheduler.Catalog.Shapes.StatesOf(kind).Current.Id;
 

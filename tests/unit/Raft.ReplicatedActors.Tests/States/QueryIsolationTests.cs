@@ -125,15 +125,18 @@ public sealed class QueryIsolationTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(2000)]
-    public async Task A_cache_of_parts_of_the_state_is_kept_unless_its_query_has_changed_them(int rows)
+    [InlineData("element", 0)]
+    [InlineData("element", 2000)]
+    [InlineData("removed", 0)]
+    [InlineData("row", 1)]
+    [InlineData("row", 2000)]
+    public async Task A_cache_of_parts_of_the_state_is_kept_unless_its_query_has_changed_them(string mistake, int rows)
     {
         using var bank = NewBank<Pricer>(isJson: true);
         var pricer = bank.Actors.Get<Pricer>("ann");
         await pricer.TellAsync(new Fill(rows));
 
-        Assert.Equal("101, new", await pricer.AskAsync(new Look("element")));
+        Assert.Equal("101, new", await pricer.AskAsync(new Look(mistake)));
 
         Assert.Equal("1, new", await pricer.AskAsync(new Look("nothing")));
         Assert.Equal("1, known", await pricer.AskAsync(new Look("nothing")));
@@ -263,7 +266,7 @@ public sealed class QueryIsolationTests
     {
         public List<Tally> Prices { get; } = [];
 
-        public StoredList<int> Sales { get; } = [];
+        public StoredList<Tally> Sales { get; } = [];
 
         public StoredList<int> Returns { get; } = [];
     }
@@ -276,15 +279,17 @@ public sealed class QueryIsolationTests
         public void Handle(Fill fill)
         {
             State.Prices.Add(new Tally { Count = 1 });
-            for (var i = 0; i < fill.Rows; i++) State.Sales.Add(i);
+            for (var i = 0; i < fill.Rows; i++) State.Sales.Add(new Tally());
         }
 
         public string Handle(Look look)
         {
             var age = _sorted is null ? "new" : "known";
-            _sorted ??= [.. State.Prices.OrderBy(price => price.Count)];
-            if (look.Mistake == "element") State.Prices[0].Count += 100;
-            return $"{_sorted[0].Count}, {age}";
+            _sorted ??= [.. State.Prices.Concat(State.Sales).OrderBy(one => one.Count)];
+            if (look.Mistake is "element" or "removed") State.Prices[0].Count += 100;
+            if (look.Mistake == "removed") State.Prices.Clear();
+            if (look.Mistake == "row") State.Sales[0].Count += 100;
+            return $"{_sorted.Sum(one => one.Count)}, {age}";
         }
     }
 
