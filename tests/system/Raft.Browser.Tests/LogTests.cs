@@ -36,7 +36,9 @@ public sealed class LogTests(Dashboard dashboard)
         var position = page.Page.Locator("#log-position");
         await Expect(page.Page.Locator("#log-follow")).ToHaveAttributeAsync("aria-pressed", "true");
 
-        await position.FillAsync(await position.GetAttributeAsync("min") ?? "");
+        // The slider has no range until the log is drawn.
+        await Expect(page.Page.Locator("#log-grid td.applied[title*=\"put page/many\"]").First).ToBeVisibleAsync();
+        await position.PressAsync("Home");
 
         var first = page.Page.Locator("#log-grid td[data-index=\"1\"].applied");
         await Expect(first).ToHaveCountAsync(3);
