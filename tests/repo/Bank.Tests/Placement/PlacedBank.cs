@@ -35,7 +35,8 @@ internal static class PlacedBank
             .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
             .WithReplicatedActors("bank", actors =>
             {
-                (actors.Version, actors.SplitAfter) = (2, TimeSpan.Zero);
+                // With fewer groups, splits alone could balance six processes, and no replica would move.
+                (actors.Groups, actors.Version, actors.SplitAfter) = (4, 2, TimeSpan.Zero);
                 actors.Add<Account>().Add<Register>().Deliver<Receipt>(new Receipts(Path.Combine(data, "receipts")).SaveAsync);
                 actors.Raft = raft =>
                 {
