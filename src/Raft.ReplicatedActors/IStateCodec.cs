@@ -20,6 +20,9 @@ internal interface IStateCodec : IRaftCodec
     /// <exception cref="ActorDefinitionException">It would not be read as it was written.</exception>
     ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown);
 
+    /// <summary>Returns a hash of the stored members of a value, to notice a change; null if it can't be written.</summary>
+    ulong? HashOf<T>(T value);
+
     /// <summary>Whether no code can change a state that this codec has read.</summary>
     /// <param name="declared">The type as which it was read.</param>
     /// <param name="state">The state.</param>

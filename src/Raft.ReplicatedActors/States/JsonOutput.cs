@@ -56,6 +56,10 @@ internal sealed class JsonOutput
         }
     }
 
+    /// <summary>Writes all fields of a value, and nothing that is computed.</summary>
+    public static byte[] WriteFields<T>(T value, JsonTypeInfo<T> json) =>
+        Write(value, json, hasOptionalFields: true, omitsComputed: true, out _);
+
     private static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, bool omitsComputed, out bool isInDoubt)
     {
         var maxDepth = JsonContracts.MaxDepthOf(json.Options);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Hashing;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
@@ -82,6 +83,10 @@ internal sealed class StateCodec : IStateCodec
         var written = WriteChecked(state, isState: true, out _);
         return unknown is UnknownMembers members ? members.AddTo(written, KnownOf<T>(members)) : written;
     }
+
+    /// <inheritdoc/>
+    public ulong? HashOf<T>(T value) => UserCode.OrDefault<ulong?>(() =>
+        XxHash3.HashToUInt64(_json is null ? Plain.Write(value).Span : JsonOutput.WriteFields(value, Contract<T>())));
 
     /// <summary>Returns a stored value as this program writes it.</summary>
     public byte[] KnownOf<T>(UnknownMembers members) =>
