@@ -17,7 +17,8 @@ internal sealed class Fixture : IDisposable
         using var archive = File.OpenRead(Records.PathOf(release, $"data/{name}.tar.gz"));
         using var tar = new GZipStream(archive, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(tar, Directory.CreateDirectory(Folder).FullName, overwriteFiles: false);
-        _expected = Records.Facts(release, $"data/{name}").Select(line => line.Split(' ')).ToLookup(w => w[0], w => w[1..]);
+        _expected = File.ReadLines(Records.PathOf(release, $"data/{name}.txt"))
+            .Select(line => line.Split(' ')).ToLookup(words => words[0], words => words[1..]);
     }
 
     public string Folder => _root.File("data");

@@ -1,5 +1,5 @@
 using Raft.Releases.Hosts;
-using Raft.Releases.Surfaces;
+using Raft.Releases.Shop;
 
 namespace Raft.Releases;
 
@@ -10,23 +10,16 @@ internal static class Recorder
     {
         switch (args)
         {
-            case ["surfaces", var root, var folder]:
-                await WriteSurfacesAsync(root, folder);
-                return 0;
             case ["embedded", var folder, var expected, var hocon]:
                 await File.WriteAllLinesAsync(expected, await EmbeddedJournal.WriteAsync(folder, hocon));
                 return 0;
+            case ["shop", var folder, var expected, .. var settings]:
+                await File.WriteAllLinesAsync(expected, await ShopJournal.WriteAsync(folder, settings));
+                return 0;
             default:
                 await Console.Error.WriteLineAsync(
-                    "Usage: Raft.Releases surfaces REPOSITORY FOLDER | embedded FOLDER EXPECTED HOCON");
+                    "Usage: Raft.Releases embedded FOLDER EXPECTED HOCON | shop FOLDER EXPECTED [KEY=VALUE...]");
                 return 2;
         }
-    }
-
-    private static async Task WriteSurfacesAsync(string root, string folder)
-    {
-        await using var product = await Product.StartAsync(root);
-        foreach (var surface in Product.Surfaces)
-            await File.WriteAllLinesAsync(Path.Combine(folder, $"{surface}.txt"), await product.ReadAsync(surface));
     }
 }

@@ -35,7 +35,7 @@ internal static class EmbeddedService
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Services.AddRaftGroups().AddReplicatedActors().AddOpenApi().AddHealthChecks();
+        builder.Services.AddRaftGroups().AddReplicatedActors();
         builder.Services.AddAkka("service", akka => akka
             .AddHocon($"{Settings}\n{hocon}", HoconAddMode.Prepend)
             .WithSqliteJournal(folder)
@@ -47,15 +47,7 @@ internal static class EmbeddedService
                 actors.Add<Account>().Deliver(deliver).Raft = Node;
             }));
         var app = builder.Build();
-        app.MapOpenApi("/openapi.json");
-        app.MapRaftHealthChecks();
-        app.MapRaft("", raft =>
-        {
-            (raft.Group, raft.IsKeyValueStore, raft.Actors, raft.AllowChanges) = (Store, true, "bank", true);
-
-            // This is compiled against releases that lack the option, too.
-            raft.GetType().GetProperty("AllGroups")?.SetValue(raft, true);
-        });
+        app.MapRaft("", raft => (raft.Group, raft.IsKeyValueStore, raft.AllowChanges) = (Store, true, true));
         await app.StartAsync();
         return app;
     }

@@ -1,6 +1,5 @@
 using Raft.Actors.Groups;
 using Raft.Actors.Remote.Addresses;
-using Raft.Host.Dev;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 
@@ -25,14 +24,6 @@ internal sealed class HostedNode : IAsyncDisposable
         var node = NodeHost.Prepare(Options(folder, variables));
         await node.StartAsync(new() { Members = [$"{node.Self}"] });
         return new HostedNode(node, await NodeServer.StartAsync(node), node.Group);
-    }
-
-    /// <summary>Starts a node of <c>raft dev</c>, which has more routes.</summary>
-    public static async Task<HostedNode> StartDevAsync(string folder, params (string Name, string Value)[] variables)
-    {
-        var cluster = await DevCluster.StartAsync([Options(folder, variables)], clusterId: null);
-        var leader = await cluster.Local.WaitForLeaderAsync(CancellationToken.None);
-        return new HostedNode(cluster, await DevServer.StartAsync(cluster, cluster.Nodes[0]), leader.Group);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,97 @@
+using Raft.Actors.Hosting;
+using Raft.Releases.Hosts;
+using Raft.Releases.Shop;
+using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Typed;
+using Xunit;
+
+namespace Raft.Releases.Tests;
+
+/// <summary>What a service of <c>UseRaft</c> stored with a release opens whole, and so do its automatic backups.</summary>
+[Trait(Lane.Name, Lane.CI)]
+public sealed class ShopDataTests
+{
+    private static readonly Doors Open = new(AreOpen: true);
+
+    public static IEnumerable<object[]> Folders =>
+        from release in Records.Releases
+        from kind in (string[])["shop", "shop-stores"]
+        where File.Exists(Records.PathOf(release, $"data/{kind}.txt"))
+        select new object[] { release, kind };
+
+    [Theory]
+    [MemberData(nameof(Folders))]
+    public async Task A_service_continues_with_all_that_a_release_stored(string release, string kind)
+    {
+        using var fixture = new Fixture(release, kind);
+        var copy = CopyOf(fixture);
+        var delivered = copy.Version;
+        List<string> facts;
+
+        await using (var shop = await ShopService.StartAsync(fixture.Folder, copy, Open))
+        {
+            await AssertWholeAsync(fixture, shop);
+            await Eventually.TrueAsync(() => copy.Names.Contains(ShopJournal.Late));
+            Assert.Equal([ShopJournal.Late], copy.Names.Distinct());
+            Assert.True(copy.Version > delivered);
+            await AssertGoesOnAsync(shop);
+            facts = await shop.ReadAsync();
+            var groups = shop.Get<RaftGroups>();
+            foreach (var name in groups.Names) await groups.GetGroup(name).TakeSnapshotAsync(ShopService.Patience);
+        }
+
+        // The second start reads what today's code made of the folder.
+        await using var again = await ShopService.StartAsync(fixture.Folder, copy, Open);
+        await AssertAnswersAgainAsync(fixture, again);
+        Assert.Equal(facts, await again.ReadAsync());
+    }
+
+    [Theory]
+    [MemberData(nameof(Folders))]
+    public async Task The_automatic_backups_of_a_release_restore_its_service(string release, string kind)
+    {
+        using var fixture = new Fixture(release, kind);
+        var (backups, node) = (Path.Combine(fixture.Folder, "backups"), Path.Combine(fixture.Folder, "data", "n1"));
+        Directory.Delete(node, recursive: true);
+
+        var restore = await CommandRun.OfAsync("restore", backups, "--data", node, "--members", "n1");
+
+        Assert.True(restore.ExitCode == 0, restore.Error);
+        await using var shop = await ShopService.StartAsync(fixture.Folder, CopyOf(fixture), Open);
+        await AssertWholeAsync(fixture, shop);
+        await AssertGoesOnAsync(shop);
+    }
+
+    private static OrderCopy CopyOf(Fixture fixture) => new(long.Parse(fixture["copy"].Single()[0], provider: null));
+
+    private static async Task AssertWholeAsync(Fixture fixture, ShopService shop)
+    {
+        await AssertAnswersAgainAsync(fixture, shop);
+        AssertLines(fixture["fact"], await shop.ReadAsync());
+    }
+
+    private static async Task AssertAnswersAgainAsync(Fixture fixture, ShopService shop) =>
+        AssertLines(fixture["answer"], [.. await shop.OrderAsync("before"), .. await shop.OrderAsync("after")]);
+
+    /// <summary>The stored states take commands, subscriptions hold, and parked messages arrive in their order.</summary>
+    private static async Task AssertGoesOnAsync(ShopService shop)
+    {
+        await shop.Get<ActorInspector>().Messages.ResendAllAsync(new FailedMessageFilter());
+        foreach (var half in ShopService.Halves)
+        {
+            Assert.Equal(2, await shop.Actors.Get<IOrder>($"{half}/plain").Note("today"));
+            Assert.Equal(1, await shop.Actors.Get<IOrder>($"{half}/gift").Note("today"));
+            await AssertReceivedAsync(shop.Actors.Get<IWarehouse>(half), half, "today");
+            await AssertReceivedAsync(shop.Actors.Get<IWarehouse>($"{half}/gift"), "tea", "grüße 世", half);
+        }
+    }
+
+    private static async Task AssertReceivedAsync(IWarehouse warehouse, params string[] expected)
+    {
+        await Eventually.TrueAsync(async () => (await warehouse.Received()).Length >= expected.Length);
+        Assert.Equal(expected, await warehouse.Received());
+    }
+
+    private static void AssertLines(IEnumerable<string[]> expected, IEnumerable<string> lines) => Assert.Equal(
+        expected.Select(words => string.Join(' ', words)).Order(StringComparer.Ordinal), lines.Order(StringComparer.Ordinal));
+}
