@@ -21,7 +21,7 @@ internal static class SnapshotFormat
     public static IMessage Opening(SessionsState head) => RecordOf(head with { HasMore = true });
 
     /// <summary>Returns the record after which the state machine's bytes follow.</summary>
-    public static IMessage Closing(SessionsState head) => RecordOf(head with { HasMore = false, Hashes = null });
+    public static IMessage Closing(SessionsState head) => RecordOf(head with { HasMore = false, Hashes = null, Types = null });
 
     /// <summary>Returns the record of a state without rows.</summary>
     public static IMessage RecordOf(SessionsState head) => new Proto.Sessions
@@ -29,6 +29,7 @@ internal static class SnapshotFormat
         Now = ToMilliseconds(head.Now),
         Limits = UnsafeByteOperations.UnsafeWrap(head.Limits.Encode()),
         Hashes = head.Hashes is { } hashes ? ToProto(hashes) : null,
+        Types = head.Types is { } types ? ToProto(types) : null,
         HasMore = head.HasMore,
     };
 
@@ -61,6 +62,7 @@ internal static class SnapshotFormat
             Effects = [.. proto.Effects.Select(FromProto)],
             HasMore = proto.HasMore,
             Hashes = proto.Hashes is { } hashes ? FromProto(hashes) : null,
+            Types = proto.Types is { } types ? FromProto(types) : null,
         };
     }
 
@@ -130,6 +132,16 @@ internal static class SnapshotFormat
             new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
             .WithRows(p.RowsIndex, p.Rows),
         [.. p.Skipped.Select(index => new LogIndex(index))]);
+
+    private static Proto.Types ToProto(TypeRecord types) => new()
+    {
+        CheckedTerm = types.CheckedTerm.Value,
+        CommandCodes = UnsafeByteOperations.UnsafeWrap(types.CommandCodes),
+        StateCodes = UnsafeByteOperations.UnsafeWrap(types.StateCodes),
+    };
+
+    private static TypeRecord FromProto(Proto.Types p) =>
+        new(new Term(p.CheckedTerm), p.CommandCodes.Memory, p.StateCodes.Memory);
 
     private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 

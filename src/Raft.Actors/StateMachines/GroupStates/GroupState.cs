@@ -105,9 +105,9 @@ internal sealed class GroupState
     }
 
     /// <summary>Captures everything except the state of the user's state machine, for a snapshot.</summary>
-    public IStateCapture CaptureMetadata()
+    public IStateCapture CaptureMetadata(TypeRecord? types = null)
     {
-        var head = Head(isRestoring: false);
+        var head = Head(isRestoring: false) with { Types = types };
         return _sessions.Sessions + _sessions.Keys + _outbox.Count == 0
             ? JoinedCapture.Of(SnapshotFormat.RecordOf(head))
             : new JoinedCapture(

@@ -22,7 +22,16 @@ internal sealed record SessionsState(
 
     /// <summary>The hashes that replicas compare; null in later parts, and in a snapshot of an earlier release.</summary>
     public HashesState? Hashes { get; init; }
+
+    /// <summary>Null in later parts, for a state machine on bytes, and in a snapshot of release 0.5 or earlier.</summary>
+    public TypeRecord? Types { get; init; }
 }
+
+/// <summary>What a typed state machine needs to read a snapshot, and the commands after it, as they were written.</summary>
+/// <param name="CheckedTerm">The newest term whose leader has appended only commands that it could read; 0 for none.</param>
+/// <param name="CommandCodes">What the codes in the commands of that term stand for.</param>
+/// <param name="StateCodes">The same for the snapshot.</param>
+internal sealed record TypeRecord(Term CheckedTerm, ReadOnlyMemory<byte> CommandCodes, ReadOnlyMemory<byte> StateCodes);
 
 /// <summary>The hashes of a replica.</summary>
 /// <param name="Fingerprint">The hashes after the snapshot's last entry.</param>
