@@ -358,7 +358,16 @@ internal interface IHandlerScope
     bool Owns(IActorClient client);
 
     /// <summary>A call that counts as the handler's is made through a client that it owns.</summary>
-    void OnCallThrough(IActorClient client);
+    /// <param name="client">The client.</param>
+    /// <param name="isMessage">Whether it is a one-way call.</param>
+    /// <exception cref="ActorDefinitionException">It would be committed with the handler, and the client is injected.</exception>
+    void OnCallThrough(IActorClient client, bool isMessage);
+
+    /// <summary>The handler is about to do what a transaction can't isolate.</summary>
+    /// <param name="what">That, for the error.</param>
+    /// <param name="instead">What to do instead.</param>
+    /// <exception cref="ActorDefinitionException">It runs in one.</exception>
+    void RequireNoTransaction(string what, string instead);
 
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();

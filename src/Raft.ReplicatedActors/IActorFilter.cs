@@ -45,4 +45,10 @@ public sealed record ActorMessage(Type Actor, string Name, object Body)
     /// For an incoming message of an actor: that actor. <c>RequestContext.User</c> says on whose behalf it acts.
     /// </summary>
     public ActorAddress? Sender { get; init; }
+
+    /// <summary>
+    /// The actors that the filter may call. Within a handler its calls are the handler's, and so a part of its transaction. A
+    /// unit test sets it to a fake.
+    /// </summary>
+    public IActorClient Actors { get; init; } = null!;
 }

@@ -1,6 +1,5 @@
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Kinds;
-using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -11,9 +10,6 @@ internal sealed class Activation
     public Activation(string key) => (Key, IdleNode) = (key, new LinkedListNode<Activation>(this));
 
     public string Key { get; }
-
-    /// <summary>Whether it is one of the <see cref="KeyLocks"/>, and has no actor.</summary>
-    public bool IsKeyLock => ActorKey.IsKeyLock(Key);
 
     public JobQueue<ActorJob> Waiting { get; } = new(CommandSequencer.MaxWaiting);
 

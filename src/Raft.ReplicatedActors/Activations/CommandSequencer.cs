@@ -45,8 +45,7 @@ internal sealed class CommandSequencer
         Queries = new QueryKeeper(store.Calls, leader);
         (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
-        (_locks, KeyLocks) = (new TransactionLocks(scheduler, Wake), new KeyLocks(Activations, Wake));
-        Readers = new ReaderPrecedence(Activations, scheduler.Turns, Wake);
+        _locks = new TransactionLocks(scheduler, Wake);
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
@@ -62,10 +61,6 @@ internal sealed class CommandSequencer
     public CrashLoopGuard CrashLoopGuard { get; }
 
     public WaitCycles Cycles { get; }
-
-    public KeyLocks KeyLocks { get; }
-
-    public ReaderPrecedence Readers { get; }
 
     public OutboxLimits Outbox { get; }
 
@@ -231,7 +226,6 @@ internal sealed class CommandSequencer
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
-        if (job.Transaction is not null) KeyLocks.OnSettled(job.Transaction);
     }
 
     /// <summary>The term is over: nothing that was not applied counts.</summary>
@@ -311,7 +305,6 @@ internal sealed class CommandSequencer
         var activation = job.Activation;
         job.Give(activation.Tentative, job.UsesCommandObject ? activation.Instance : null);
         if (job.UsesCommandObject) activation.Instance = null;
-        if (job.Transaction?.Root == job) KeyLocks.OnStarting(job.Transaction);
         activation.Running = job;
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
@@ -324,13 +317,7 @@ internal sealed class CommandSequencer
     private void Finish(ActorJob job)
     {
         var transaction = job.Transaction;
-        if (transaction?.Root == job)
-        {
-            _locks.Withdraw(transaction);
-            KeyLocks.OnEnding(transaction);
-            Readers.OnEnded(transaction);
-        }
-
+        if (transaction?.Root == job) _locks.Withdraw(transaction);
         if (transaction is { Yields: true } && job.Inner is null)
         {
             Repeat(job);
@@ -382,7 +369,6 @@ internal sealed class CommandSequencer
         var activation = job.Activation;
         _unsettled.Add(job);
         if (job.Transaction is null) activation.Unsettled++;
-        else KeyLocks.OnAppended(job.Transaction);
         var isLarge = _writer.Append(job);
         activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
         activation.IsSpoiled |= job.Change.IsDeleted;

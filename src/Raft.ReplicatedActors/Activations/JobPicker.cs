@@ -23,13 +23,11 @@ internal sealed class JobPicker(
     /// <summary>Takes the next job from the actor's queues; null if there is none, or it must wait.</summary>
     public ActorJob? Next(Activation activation)
     {
-        if (sequencer.KeyLocks.MustWait(activation)) return null;
         if (activation.Holder is { } holder) return NextOf(holder, activation);
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);
         var job = activation.Joining is [var joining, ..] && !sequencer.Commands.IsReserved(activation.Key) ? joining : null;
-        if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting)
-            && !sequencer.Readers.HoldsBack(activation.Waiting.Peek()))
+        if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting))
             job = activation.Waiting.Peek();
         if (job is null) return null;
         if (activation.Unsettled == 0)

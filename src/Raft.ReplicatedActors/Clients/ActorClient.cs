@@ -46,12 +46,29 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>Whether the process has just started, so that a call goes on waiting for the other nodes.</summary>
     public Func<bool> IsStarting { get; init; } = static () => false;
 
+    /// <summary>Whether it is the application's client, which may serve other callers while a handler runs.</summary>
+    public bool IsInjected { get; private set; } = true;
+
+    /// <summary>The same client for handlers and filters, and for the references in what they read.</summary>
+    public ActorClient OfHandlers
+    {
+        get
+        {
+            if (field is not null) return field;
+            var copy = (ActorClient)MemberwiseClone();
+            copy.IsInjected = false;
+            return field = copy;
+        }
+    }
+
+    /// <summary>The handler that uses this client; null if there is none.</summary>
+    private IHandlerScope? Handler => RunningHandler.Current is { } running && running.Owns(this) ? running : null;
+
     /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
     private bool InHandler => OfHandler is not null;
 
     /// <summary>What sends the calls of the asynchronous handler that uses this client; null if there is none.</summary>
-    private IActorCalls? OfHandler =>
-        RunningHandler.Current is { } running && running.Owns(this) ? (IActorCalls?)running.Calls : null;
+    private IActorCalls? OfHandler => (IActorCalls?)Handler?.Calls;
 
     public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
@@ -70,17 +87,16 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
-        if (OfHandler?.Locks(kind, name) == true)
+        Handler?.OnCallThrough(this, isMessage: false);
+        if (OfHandler?.JoinsReading(kind, name) == true)
         {
             var answer = await QueryAsync<TActor, TAnswer>(name, query, ReadConsistency.Linearizable, cancellationToken)
                 .ConfigureAwait(true);
-            var end = Watches.GetPositionAsync(
-                CursorOf<TActor>(name, after: null), AskingFor<TActor>(name), ofHandler: null, cancellationToken);
+            var end = Watches.GetPositionAsync(CursorOf<TActor>(name, after: null), AskingFor<TActor>(name), cancellationToken);
             return new(answer, await end.ConfigureAwait(true));
         }
 
         var call = catalog.CallOf(kind, name, query, key: null);
-        if (OfHandler is { } calls) await calls.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
         try
         {
             var outcome = await Filters.OutgoingAsync(
@@ -99,18 +115,17 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => Watches.WatchAsync<TActor, TEvent>(
-            () => CursorOf<TActor>(name, after), catalog.Codec, Watching<TActor>(name), OfHandler, cancellationToken);
+            () => CursorOf<TActor>(name, after), catalog.Codec, Watching<TActor>(name), cancellationToken);
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), OfHandler, cancellationToken);
+        Watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => ActorListing.ListAsync(
             router,
             FilteredReads.Listing(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, prefix, Asking),
             new ListActors { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Prefix = prefix, After = after },
-            OfHandler,
             cancellationToken);
 
     public async ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken)
@@ -124,6 +139,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)
     {
+        Handler?.RequireNoTransaction("raising the version", "do that from outside the actors");
         await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
         var command = catalog.NewCommand();
         command.RaiseVersion = new Empty();
@@ -264,8 +280,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = catalog.CallOf(kind, name, message, key);
         if (consistency is null) KeyGuard.RequireNoDroppedKey();
-        var calls = OfHandler ?? this;
-        if (calls != this) RunningHandler.Current!.OnCallThrough(this);
+        var handler = Handler;
+        handler?.OnCallThrough(this, isMessage: false);
+        var calls = (IActorCalls?)handler?.Calls ?? this;
         return Filters.IsEmpty
             ? calls.CallAsync(call.InRequest(), key, consistency, cancellationToken)
             : calls.CallThroughAsync(Filters, kind.Describe(name, message), call, key, consistency, cancellationToken);
@@ -410,8 +427,15 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
         new(catalog.KindOf(Callee<TActor>.Type).Name, name, after);
 
-    private AskGroup Watching<TActor>(string name) =>
-        FilteredReads.Watching(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, name, AskingFor<TActor>(name));
+    private AskGroup Watching<TActor>(string name)
+    {
+        var ask = FilteredReads.Watching(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, name, AskingFor<TActor>(name));
+        return (query, stop) =>
+        {
+            Handler?.RequireNoTransaction("a watch", "watch outside of it, or have it ask the actor with ReadAsync");
+            return ask(query, stop);
+        };
+    }
 
     private AskGroup AskingFor<TActor>(string name)
     {
@@ -427,6 +451,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
     private AskGroup Asking(int group) => async (query, stop) =>
     {
+        Handler?.RequireNoTransaction("a list of actors", "keep the names, or their number, in an actor that it calls");
         await ConfirmAsync(group, stop).ConfigureAwait(false);
         return (await router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
     };

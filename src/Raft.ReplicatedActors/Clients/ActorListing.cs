@@ -20,13 +20,8 @@ internal sealed class ActorListing(Router router, Func<int, AskGroup> asking, Li
 
     /// <inheritdoc cref="IActorClient.ListAsync{TActor}"/>
     public static async IAsyncEnumerable<string> ListAsync(
-        Router router,
-        Func<int, AskGroup> asking,
-        ListActors list,
-        IActorCalls? ofHandler,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        Router router, Func<int, AskGroup> asking, ListActors list, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (ofHandler is not null) await ofHandler.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
         var (listing, last) = (new ActorListing(router, asking, list), list.After);
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         await listing.FetchAsync([SlotRange.All(router.Groups)], last, cancellationToken).ConfigureAwait(false);

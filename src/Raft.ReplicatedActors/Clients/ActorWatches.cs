@@ -37,28 +37,21 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
         new(Math.Max(1, client.MaxPendingRequests / 2), clock) { PauseAsync = pause };
 
     /// <inheritdoc cref="IActorClient.GetPositionAsync{TActor}"/>
-    public async Task<EventPosition> GetPositionAsync(
-        EventCursor cursor, AskGroup ask, IActorCalls? ofHandler, CancellationToken cancellationToken)
+    public async Task<EventPosition> GetPositionAsync(EventCursor cursor, AskGroup ask, CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _open) >= max) throw TooMany();
-        if (ofHandler is not null) await ofHandler.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
         cursor.OnAnswer(await ask(cursor.NextQuery(TimeSpan.Zero, isCheck: true), cancellationToken).ConfigureAwait(false));
         return cursor.Position!.Value;
     }
 
     /// <inheritdoc cref="IActorClient.WatchAsync{TActor,TEvent}"/>
     public async IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
-        Func<EventCursor> begin,
-        IRaftCodec codec,
-        AskGroup ask,
-        IActorCalls? ofHandler,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        Func<EventCursor> begin, IRaftCodec codec, AskGroup ask, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         try
         {
             if (Interlocked.Increment(ref _open) > max) throw TooMany();
             var cursor = begin();
-            if (ofHandler is not null) await ofHandler.BeforeUnlockedReadAsync(cancellationToken).ConfigureAwait(true);
             while (true)
             {
                 foreach (var stored in cursor.OnAnswer(await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false)))

@@ -21,10 +21,8 @@ internal interface IActorCalls
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
 
     /// <summary>Whether the query of a <c>ReadAsync</c> becomes a part of a transaction.</summary>
-    bool Locks(ActorKind kind, string name) => false;
-
-    /// <summary>Waits until the caller may make a read that its transaction, if it has one, does not lock.</summary>
-    Task BeforeUnlockedReadAsync(CancellationToken stop) => Task.CompletedTask;
+    /// <exception cref="ActorDefinitionException">The caller has one, which can't take it.</exception>
+    bool JoinsReading(ActorKind kind, string name) => false;
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
@@ -52,10 +50,18 @@ internal static class FilteredCalls
         Call call,
         IdempotencyKey? key,
         ReadConsistency? consistency,
-        CancellationToken cancellationToken) => filters.OutgoingAsync(
-            message,
-            () => calls.CallAsync(call.InRequest(), key, consistency, cancellationToken),
-            isInHandler: calls is not ActorClient);
+        CancellationToken cancellationToken)
+    {
+        var activating = RunningHandler.Current is { IsActivating: true } running ? running : null;
+        Task<ReadOnlyMemory<byte>> SendAsync()
+        {
+            // A filter may have held the call up until the activation is over.
+            activating?.RequireNoTransaction("a call that OnActivateAsync has left running", "await it there");
+            return calls.CallAsync(call.InRequest(), key, consistency, cancellationToken);
+        }
+
+        return filters.OutgoingAsync(message, SendAsync, isInHandler: calls is not ActorClient);
+    }
 
     /// <summary>Gives a call the request context, which an outgoing filter may have changed.</summary>
     public static Call InRequest(this Call call)

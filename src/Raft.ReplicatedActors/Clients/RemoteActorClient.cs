@@ -83,7 +83,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        _watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), ofHandler: null, cancellationToken);
+        _watches.GetPositionAsync(CursorOf<TActor>(name, after), Watching<TActor>(name), cancellationToken);
 
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
@@ -91,7 +91,6 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
             () => CursorOf<TActor>(name, after),
             new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
             Watching<TActor>(name),
-            ofHandler: null,
             cancellationToken);
 
     public async IAsyncEnumerable<string> ListAsync<TActor>(
@@ -101,7 +100,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var list = new ListActors { Kind = layout.Kind, Prefix = prefix, After = after };
         var asking = FilteredReads.Listing(Filters, Callee<TActor>.Type, prefix, Asking);
-        var names = ActorListing.ListAsync(RouterOf(layout), asking, list, ofHandler: null, cancellationToken);
+        var names = ActorListing.ListAsync(RouterOf(layout), asking, list, cancellationToken);
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
 

@@ -52,10 +52,11 @@ internal sealed class ConnectedActors : IExtension
             return RaftClient.Create(system, () => [.. nodes.All], settings, ContactKind.Listed, nodes.Cluster);
         }
 
-        var client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
+        RemoteActorClient? client = null;
+        client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
         {
             Codec = service.Codec,
-            Filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>),
+            Filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>, () => client!),
         };
         system.RegisterOnTermination(client.Dispose);
         return client;

@@ -141,8 +141,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public int GroupOf(string kind, string name) => Slot.FirstOwnerOf(SlotOf(kind, name));
 
     /// <exception cref="ActorRefusedException">The name has no affinity key.</exception>
-    public int SlotOf(string kind, string name) =>
-        Slot.Of(kind == ActorKey.KeyLock ? name : Find(kind)?.AffinityKeyOf(name) ?? ActorKey.Of(kind, name), Groups);
+    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.AffinityKeyOf(name) ?? ActorKey.Of(kind, name), Groups);
 
     /// <summary>Returns the slot of an actor; null if the name has no affinity key.</summary>
     public int? FindSlotOf(string kind, string name)

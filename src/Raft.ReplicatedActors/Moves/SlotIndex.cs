@@ -45,8 +45,7 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     public void Add(string key)
     {
         var (kind, name) = ActorKey.Parse(key);
-        if (kind != ActorKey.KeyLock && catalog.FindSlotOf(kind, name) is { } slot && Slots.Contains(slot))
-            _keys.Add((slot, key));
+        if (catalog.FindSlotOf(kind, name) is { } slot && Slots.Contains(slot)) _keys.Add((slot, key));
     }
 
     /// <summary>

@@ -7,12 +7,7 @@ internal static class ActorKey
 {
     private const char Separator = '/';
 
-    /// <summary>The kind of the lock with which a transaction has its affinity key to itself. That key is its name.</summary>
-    public const string KeyLock = "";
-
     public static string Of(string kind, string name) => $"{kind}{Separator}{name}";
-
-    public static bool IsKeyLock(string key) => key[0] == Separator;
 
     public static (string Kind, string Name) Parse(string key) =>
         key.IndexOf(Separator, StringComparison.Ordinal) is var at ? (key[..at], key[(at + 1)..]) : default;

@@ -7,7 +7,7 @@ namespace Raft.ReplicatedActors.Requests;
 /// <summary>
 /// Values that travel with the calls of actors without being arguments, such as a tenant, and the user on whose behalf they are
 /// made. Filters and handlers see those of their caller, and pass them on to their own calls, messages, reminders and timers.
-/// Nothing travels back.
+/// Nothing travels back. A handler's context ends with it, also for work that it has left running.
 /// </summary>
 /// <remarks>
 /// Like an <see cref="AsyncLocal{T}"/>, a change lasts until the asynchronous method that has made it ends. The context is stored
@@ -26,6 +26,9 @@ public static class RequestContext
 
     private static readonly AsyncLocal<RequestValues?> Flowing = new();
 
+    /// <summary>The handler after whose end the calling code has got a context of its own.</summary>
+    private static readonly AsyncLocal<IHandlerScope?> Outlived = new();
+
     /// <summary>All values, by their keys, which are case-sensitive.</summary>
     public static IReadOnlyDictionary<string, string> Values => Own.Values;
 
@@ -37,10 +40,23 @@ public static class RequestContext
     public static ClaimsPrincipal? User
     {
         get => Own.User;
-        set => Flowing.Value = Own.WithUser(value);
+        set => Current = Own.WithUser(value);
     }
 
-    private static RequestValues Own => Flowing.Value ?? RequestValues.Empty;
+    private static RequestValues Own => Current ?? RequestValues.Empty;
+
+    /// <summary>A worker that a handler has started must not act for that handler's user ever after.</summary>
+    private static RequestValues? Current
+    {
+        get => Flowing.Value is { } values && (RunningHandler.Current is not { IsEnded: true } ended || Outlived.Value == ended)
+            ? values
+            : null;
+        set
+        {
+            Flowing.Value = value;
+            if (RunningHandler.Current is { IsEnded: true } ended) Outlived.Value = ended;
+        }
+    }
 
     /// <summary>Returns a value; null if there is none.</summary>
     /// <param name="key">Its key.</param>
@@ -54,7 +70,7 @@ public static class RequestContext
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ImmutableSortedDictionary<string, string> values = Own.Values;
-        Flowing.Value = Own.WithValues(value is null ? values.Remove(key) : values.SetItem(key, value));
+        Current = Own.WithValues(value is null ? values.Remove(key) : values.SetItem(key, value));
     }
 
     /// <summary>Removes all values and the user, for example before a reminder that is not on the caller's behalf.</summary>
@@ -62,7 +78,7 @@ public static class RequestContext
 
     /// <summary>Returns the context as a message carries it; empty if it has nothing.</summary>
     /// <exception cref="ArgumentException">With a user that was found late, it is too large.</exception>
-    internal static ByteString Capture() => Flowing.Value?.ToBytes() ?? ByteString.Empty;
+    internal static ByteString Capture() => Current?.ToBytes() ?? ByteString.Empty;
 
     /// <summary>Replaces the context, and returns the one before.</summary>
     internal static RequestValues? Exchange(RequestValues? values)
@@ -73,5 +89,5 @@ public static class RequestContext
     }
 
     /// <summary>The user is looked up at each call, because a web request is authenticated only after it has begun.</summary>
-    internal static void FindUserWith(Func<ClaimsPrincipal?> find) => Flowing.Value = Own.WithLateUser(find);
+    internal static void FindUserWith(Func<ClaimsPrincipal?> find) => Current = Own.WithLateUser(find);
 }

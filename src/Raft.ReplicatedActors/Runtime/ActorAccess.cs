@@ -27,7 +27,7 @@ internal sealed class ActorAccess
         {
             Watches = ActorWatches.For(settings.Client, () => process.Now, process.PauseAsync),
             IsStarting = () => process.Uptime < actors.StartTimeout,
-            Filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>()),
+            Filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>(), () => Client!.OfHandlers),
         };
     }
 

@@ -123,13 +123,13 @@ internal sealed class ActorRuntime : ISetHost
             OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, name)),
             OnLateWork = late => _process.OnLateWork(late, name),
             OnReplaced = copies => _process.KeepReplaced(number, copies),
-            Calls = () => _process.CallsOfHandlers(Client),
+            Calls = () => _process.CallsOfHandlers(Client.OfHandlers),
             Hold = HoldOf(number),
             IsArchived = _process.Archiving is not null,
             Resume = Resume,
             OnLeading = number == 0 ? Project : _ => { },
             Services = services,
-            Filters = new ActorFilters(services.GetServices<IActorFilter>),
+            Filters = new ActorFilters(services.GetServices<IActorFilter>, () => Client.OfHandlers),
             HandlerTimeout = _actors.HandlerTimeout,
         };
         var machine = new ActorStateMachine(

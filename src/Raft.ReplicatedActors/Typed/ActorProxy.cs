@@ -30,7 +30,7 @@ public abstract class ActorProxy : IActor
         get
         {
             var caller = Caller;
-            if (Options.Client is { } own) caller?.Scope?.OnCallThrough(own);
+            if (Options.Client is { } own) caller?.Scope?.OnCallThrough(own, isMessage: false);
             return caller?.Actors ?? Options.Client ?? throw new InvalidOperationException(
                 $"This reference to {this} was read outside of an actor and its client: call "
                 + $"actors.Get<{Interface.Type.Name}>(…) with its GetName().");
@@ -138,6 +138,7 @@ public abstract class ActorProxy<TActor> : ActorProxy
     {
         if (Options.Recorded is not null || Caller is not { } caller) return Command(command, cancellationToken);
         RequireNoKey();
+        if (Options.Client is { } own) caller.Scope?.OnCallThrough(own, isMessage: true);
         caller.Add(new TellActor(typeof(TActor), Name, command), isOneWayCall: true);
         return Task.CompletedTask;
     }

@@ -140,7 +140,7 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     public Task<ActorWaits> GetWaitsAsync(string key) => Client.GetWaitsAsync(key);
 
     public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
-        Client.StatesOfAsync(actor, state, cancellationToken);
+        Client.OfHandlers.StatesOfAsync(actor, state, cancellationToken);
 
     public void Dispose() => _meter?.Dispose();
 

@@ -47,10 +47,6 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private RepeatableCalls Repeatable => _repeatable ?? LazyInitializer.EnsureInitialized(
         ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, job.PauseAsync));
 
-    /// <summary>What a call joins. Whether an object is new must not matter, so an activation joins no transaction.</summary>
-    private Transaction? Joined => job.IsActivating ? null : job.Transaction;
-
-    /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => Elsewhere() as IActorClient
         ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
 
@@ -86,11 +82,6 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
     {
-        // It would miss the changes of the transaction before this one, which are not committed yet.
-        if (Joined is not null && !job.IsEnded)
-            throw new ActorDefinitionException(
-                $"{job.Call.Kind}.{job.Signature} runs in a transaction, and a search can't be a part of one: search before it, "
-                + "and have it ask the actors that were found.");
         var noted = job is ActorJob { IsEnded: false } ? Repeatable.BeginSearch(question) : null;
         job.SharedRead?.End();
         var endPause = job.Host.Runner.BeginPause();
@@ -115,10 +106,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
         CallAsync(call, key, consistency, keepsOrder: consistency is null, cancellationToken);
 
-    public bool Locks(ActorKind kind, string name) => Joined?.TakesReading(job, kind, name) == true;
-
-    public Task BeforeUnlockedReadAsync(CancellationToken stop) =>
-        Joined is { } transaction && !job.IsEnded ? transaction.LockKeyAsync((ActorJob)job, stop) : Task.CompletedTask;
+    public bool JoinsReading(ActorKind kind, string name)
+    {
+        if (job.Joined is not { } transaction) return false;
+        transaction.AcceptReading(job, kind, name);
+        return true;
+    }
 
     /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
     public IReadOnlyList<string> Awaiting()
@@ -163,7 +156,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     {
         var isCommand = consistency is null;
         Accept(call, isCommand);
-        var holdsUp = job is ActorJob && (isCommand || Joined is not null);
+        var holdsUp = job is ActorJob && (isCommand || job.Joined is not null);
         var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
         Note(awaited, isBegun: true);
 
@@ -174,7 +167,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         {
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
                 await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
-            return Joined is { } transaction
+            return job.Joined is { } transaction
                 ? await transaction.CallAsync((ActorJob)job, call, key, isCommand, cancellationToken).ConfigureAwait(true)
                 : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
         }
@@ -300,7 +293,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         call.Chain.Add(job.Key);
         if (isCommand) call.Version = job.Version;
         var key = ActorKey.Of(call.Kind, call.Name);
-        if ((isCommand || Joined is not null) && call.Chain.Contains(key))
+        if ((isCommand || job.Joined is not null) && call.Chain.Contains(key))
             throw WaitCycles.Refusal([.. call.Chain, key]).ToException();
         if (call.Chain.Count >= MaxChain)
             throw Refusal(

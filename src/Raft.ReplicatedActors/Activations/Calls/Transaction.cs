@@ -34,9 +34,6 @@ internal sealed class Transaction(ActorJob root, string? key)
 
     public ActorJob Root => root;
 
-    /// <summary>The affinity key; null if it has none.</summary>
-    public string? Key => key;
-
     public bool IsOver { get; private set; }
 
     public List<Activation> Held { get; } = [];
@@ -56,15 +53,6 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// </summary>
     public bool Yields { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether it has begun to read what it can't lock. Thread-safe.</summary>
-    public bool ReadsUnlocked { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
-
-    /// <summary>The key of its lock among the <see cref="KeyLocks"/>; null without an affinity key.</summary>
-    public string? KeyLock { get; } = key is null ? null : ActorKey.Of(ActorKey.KeyLock, key);
-
-    /// <summary>Once its job has ended: whether its handler has run, and has succeeded so far.</summary>
-    public bool MayCommit => root.HasBegun && _failure is null && root.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
-
     /// <summary>The calls of a handler outside it to which it gives way.</summary>
     public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
 
@@ -77,37 +65,35 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
     public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
 
-    /// <summary>
-    /// Whether a handler's <c>ReadAsync</c> is one of its calls. For an actor that waits for that handler, the committed state
-    /// serves as long as the transaction has not changed it. Thread-safe.
-    /// </summary>
-    /// <exception cref="ActorDefinitionException">No position fits the answer.</exception>
-    public bool TakesReading(HandlerJob caller, ActorKind kind, string name)
+    /// <summary>A handler is about to make the query of a <c>ReadAsync</c> as one of its calls. Thread-safe.</summary>
+    /// <exception cref="ActorDefinitionException">The actor can't be locked, or no position fits the answer.</exception>
+    public void AcceptReading(HandlerJob caller, ActorKind kind, string name)
     {
-        if (key is null || kind.AffinityKeyOf(name) != key) return false;
         var actor = ActorKey.Of(kind.Name, name);
-        ActorChange[] made = [.. _made.Where(change => change.Kind == kind.Name && change.Name == name)];
-        if (Array.Exists(made, change => change.Events is not null))
+        var obstacle = key is null || kind.AffinityKeyOf(name) != key ? "is not co-located with it"
+            : caller.Call.Chain.Append(caller.Key).Contains(actor) ? "waits for this call"
+            : null;
+        if (obstacle is not null)
+            throw new ActorDefinitionException(
+                $"{caller.Call.Kind}.{caller.Signature} runs in a transaction, which can't read {actor}, because that "
+                + $"{obstacle}: read it before the transaction, and pass the answer as an argument.");
+        if (_made.Any(change => change.Kind == kind.Name && change.Name == name && change.Events is not null))
             throw new ActorDefinitionException(
                 $"{actor} has published events in this transaction, which have no position until the commit: call the query "
                 + "without ReadAsync, or read after the transaction.");
-        return made.Length > 0 || !caller.Call.Chain.Append(caller.Key).Contains(actor);
-    }
-
-    /// <summary>Takes the command's <see cref="ActorJob.FirstLocks"/>. On the handler's thread.</summary>
-    public async Task LockFirstAsync()
-    {
-        foreach (var (kind, name) in root.FirstLocks.Select(ActorKey.Parse))
-            await LockAsync(root, kind, name, CancellationToken.None).ConfigureAwait(true);
     }
 
     /// <summary>
-    /// Waits until no other transaction of its key can commit, before a read that locks no actor. On the handler's thread.
+    /// Takes the command's <see cref="ActorJob.FirstLocks"/>, by calls that find no handler. On the handler's thread.
     /// </summary>
-    public Task LockKeyAsync(ActorJob caller, CancellationToken stop)
+    public async Task LockFirstAsync()
     {
-        ReadsUnlocked = true;
-        return key is null ? Task.CompletedTask : LockAsync(caller, ActorKey.KeyLock, key, stop);
+        foreach (var (kind, name) in root.FirstLocks.Select(ActorKey.Parse))
+        {
+            var call = new Call { Kind = kind, Name = name, Chain = { root.Key } };
+            await root.JoinAsync(call, isCommand: false).ConfigureAwait(true);
+            if (Yields || root.IsEnded) throw new OperationCanceledException(Ended);
+        }
     }
 
     public void Hold(Activation activation)
@@ -207,17 +193,6 @@ internal sealed class Transaction(ActorJob root, string? key)
         }
     }
 
-    /// <summary>Makes a call that has no handler.</summary>
-    private async Task LockAsync(ActorJob caller, string kind, string name, CancellationToken stop)
-    {
-        var call = new Call { Kind = kind, Name = name, Chain = { caller.Key } };
-        var answer = await JoinAsync(caller, call, isCommand: false, stop).ConfigureAwait(true);
-        if (Yields || caller.IsEnded) throw new OperationCanceledException(Ended);
-
-        // A call that has got its lock finds no handler. The lock of an actor only saves a further run.
-        if (kind == ActorKey.KeyLock && answer.Setback != Setback.Unsupported) _ = Outcomes.ResultOf(answer);
-    }
-
     private async Task<Outcome> JoinAsync(ActorJob caller, Call call, bool isCommand, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
@@ -228,8 +203,7 @@ internal sealed class Transaction(ActorJob root, string? key)
         catch (OperationCanceledException)
         {
             // The call goes on, so a handler that catches this can't know what it would commit.
-            var awaited = call.Kind == ActorKey.KeyLock ? "its turn to read" : call.Type;
-            var why = $"{caller.Key} stopped waiting for {awaited}, so the transaction has no effect.";
+            var why = $"{caller.Key} stopped waiting for {call.Type}, so the transaction has no effect.";
             caller.Scheduler.Turns.Post(() => _failure ??= why);
             throw;
         }

@@ -45,9 +45,7 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
     {
         var waits = new ActorWaits { Term = sequencer.Term.Value };
         if (activation is null) return waits;
-
-        // The lock of a key can wait for a commit, and then has even its holder's call in its queue.
-        var root = activation.Running is null && !sequencer.KeyLocks.MustWait(activation) ? activation.Holder?.Root : null;
+        var root = activation.Running is null ? activation.Holder?.Root : null;
         waits.Job = (activation.Running ?? root)?.Number ?? 0;
         waits.Awaited.Add((root is null ? AwaitedBy(activation.Running) : [root.Key]).Take(MaxAsked));
         waits.Callers.Add(CallsAt(activation).Select(call => call.CallerKey).Distinct().Take(maxCallers));

@@ -93,6 +93,9 @@ internal abstract class HandlerJob(
     /// <summary>The transaction that the job has begun, or is a part of.</summary>
     public Transaction? Transaction { get; set; }
 
+    /// <summary>What a call joins. Whether an object is new must not matter, so an activation joins no transaction.</summary>
+    public Transaction? Joined => IsActivating ? null : Transaction;
+
     /// <summary>The version of the group.</summary>
     public int Version { get; init; }
 
@@ -270,10 +273,27 @@ internal abstract class HandlerJob(
     public bool Owns(IActorClient client) =>
         scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
 
-    /// <summary>The application's client may be in a worker that a filter has started, and read for later requests.</summary>
-    public void OnCallThrough(IActorClient client)
+    /// <summary>
+    /// The application's client may be in a worker that the handler or a filter has started, and serve other callers. Their work
+    /// must not be undone with the handler's, nor be read with its confirmation.
+    /// </summary>
+    public void OnCallThrough(IActorClient client, bool isMessage)
     {
+        const string Instead = "get the actor from Context, or in a filter from message.Actors; start a service's worker outside "
+            + "of handlers";
         if (client is ActorClient) SharedRead?.End();
+        if (client is not ActorClient { IsInjected: true }) return;
+        RequireNoTransaction("a call through an injected IActorClient", Instead);
+        if (isMessage)
+            throw new ActorDefinitionException(
+                $"{call.Kind}.{Signature} can't make a one-way call through an injected IActorClient: {Instead}.");
+    }
+
+    public void RequireNoTransaction(string what, string instead)
+    {
+        if (Joined is not null && Volatile.Read(ref _state) != Returned)
+            throw new ActorDefinitionException(
+                $"{call.Kind}.{Signature} runs in a transaction, and {what} can't be a part of one: {instead}.");
     }
 
     /// <summary>An abandoned handler is reported as that.</summary>
@@ -312,7 +332,7 @@ internal abstract class HandlerJob(
         {
             Span = HandlerAmbience.Enter(this, Trace);
 
-            // What a filter calls or lists around a synchronous handler is a part of its transaction too.
+            // What a filter calls around a synchronous handler is a part of its transaction too.
             if (Handler.IsAsynchronous || (Transaction is not null && !scheduler.Host.Filters.IsEmpty))
                 Interlocked.Exchange(ref _calls, new HandlerCalls(this));
             if (!RunsOnlyFilters) Activate(ref instance);

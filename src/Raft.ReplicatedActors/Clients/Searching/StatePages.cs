@@ -18,6 +18,8 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
     public async Task<IReadOnlyList<StatePage>> CoverAsync(
         SearchStates search, IEnumerable<SlotSpan> slots, CancellationToken stop)
     {
+        // It would miss the changes of the transaction before this one, which are not committed yet.
+        RunningHandler.Current?.RequireNoTransaction("a search", "search before it, and have it ask the actors that were found");
         if (RunningHandler.Current?.Calls is not IHandlerSearches handler)
             return (await PartitionAsync(search, slots, stop).ConfigureAwait(false)).Pages;
         var question = new SearchStates(search) { Slots = { slots }, Limit = 0, Shape = 0 };

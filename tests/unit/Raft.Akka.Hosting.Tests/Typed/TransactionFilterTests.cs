@@ -15,6 +15,9 @@ public sealed class TransactionFilterTests
 
         Task<int> Add(int amount);
 
+        [ReadOnly]
+        Task<int> Count();
+
         [OneWay]
         Task Note();
 
@@ -89,37 +92,79 @@ public sealed class TransactionFilterTests
             Assert.Equal(1, await test.Actors.Get<ISeat>("notes").Add(0));
         });
 
-    public sealed class Charging(IServiceProvider services) : IActorFilter
+    [Fact]
+    public void A_filter_can_not_list_within_a_transaction() => Simulate
+        .Actors(actors => actors.Add<Seat>().PlaceBy<Seat>(_ => "hall"))
+        .Services(services => services.AddSingleton<IActorFilter, Listing>())
+        .Test(async test =>
+        {
+            var refusal = await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<ISeat>("desk").Book(false));
+
+            Assert.Contains("a list of actors can't be a part", refusal.Message, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void A_filter_can_ask_actors_within_a_transaction() => Simulate
+        .Actors(actors => actors.Add<Seat>().PlaceBy<Seat>(_ => "hall"))
+        .Services(services => services.AddSingleton<IActorFilter, Asking>())
+        .Test(async test =>
+        {
+            await test.Actors.Get<ISeat>("desk").Book(refuses: false);
+            await test.Actors.Get<ISeat>("closed").Add(1);
+
+            await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<ISeat>("desk").Book(refuses: false));
+        });
+
+    public sealed class Asking : IActorFilter
+    {
+        public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            if (message.Name == "a" && await message.Actors.Get<ISeat>("closed").Count() > 0)
+                throw new ActorRefusedException("The hall is closed.");
+            await proceed();
+        }
+    }
+
+    public sealed class Listing : IActorFilter
+    {
+        public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
+        {
+            if (message.Name == "a"
+                && await Record.ExceptionAsync(async () => await message.Actors.ListAsync<ISeat>().CountAsync()) is { } thrown)
+                throw new ActorRefusedException(thrown.Message);
+            await proceed();
+        }
+    }
+
+    public sealed class Charging : IActorFilter
     {
         public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
         {
             if (message.Name == "desk")
             {
-                await services.GetRequiredService<IActorClient>().Get<ISeat>("charged").Add(1);
+                await message.Actors.Get<ISeat>("charged").Add(1);
                 if (RequestContext.Get("user") is "stranger") throw new ActorRefusedException("Not for you.");
-                if (RequestContext.Get("user") is "auditor")
-                    await services.GetRequiredService<IActorClient>().Get<ISeat>("audits").Audit();
+                if (RequestContext.Get("user") is "auditor") await message.Actors.Get<ISeat>("audits").Audit();
             }
 
             await proceed();
         }
     }
 
-    public sealed class Noting(IServiceProvider services) : IActorFilter
+    public sealed class Noting : IActorFilter
     {
         public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
         {
             await proceed();
-            if (message.Name == "desk") await services.GetRequiredService<IActorClient>().Get<ISeat>("notes").Note();
+            if (message.Name == "desk") await message.Actors.Get<ISeat>("notes").Note();
         }
     }
 
-    public sealed class Counting(IServiceProvider services) : IActorFilter
+    public sealed class Counting : IActorFilter
     {
         public async Task OnIncomingAsync(ActorMessage message, Func<Task> proceed)
         {
-            if (message.Method?.Name == nameof(ISeat.Take))
-                await services.GetRequiredService<IActorClient>().Get<ISeat>("taken").Add(1);
+            if (message.Method?.Name == nameof(ISeat.Take)) await message.Actors.Get<ISeat>("taken").Add(1);
             await proceed();
         }
     }
@@ -133,6 +178,8 @@ public sealed class TransactionFilterTests
         }
 
         public async Task Take() => State++;
+
+        public async Task<int> Count() => State;
 
         public async Task Note() => State++;
 

@@ -48,7 +48,7 @@ public sealed class FilterTests
     {
         var runs = 0;
         Task<int> RunAsync(Func<Func<Task>, Task> filter, bool fails = false) =>
-            new ActorFilters(() => [new Filter((_, next) => next(), (_, next) => filter(next))]).IncomingAsync(
+            new ActorFilters(() => [new Filter((_, next) => next(), (_, next) => filter(next))], () => null!).IncomingAsync(
                 Message, () => fails ? throw new InvalidOperationException() : Task.FromResult(++runs));
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(next => Task.WhenAny(next()), fails: true));
@@ -61,7 +61,7 @@ public sealed class FilterTests
     [Fact]
     public async Task A_filter_that_cannot_be_created_fails_the_call_instead_of_being_skipped()
     {
-        var filters = new ActorFilters(() => throw new InvalidOperationException());
+        var filters = new ActorFilters(() => throw new InvalidOperationException(), () => null!);
 
         Assert.False(filters.IsEmpty);
         await Assert.ThrowsAsync<InvalidOperationException>(() => filters.IncomingAsync(Message, () => Task.FromResult(1)));

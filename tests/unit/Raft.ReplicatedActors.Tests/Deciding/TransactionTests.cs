@@ -24,9 +24,9 @@ public sealed class TransactionTests : WorkerTests
 
         var call = TogetherAsync("bank/ann", async (state, context) =>
         {
-            var bob = context.Get<Worker>("bank/bob");
+            var (bob, created) = (context.Get<Worker>("bank/bob"), context.Get<Worker>("bank/new"));
             state.Count -= 3;
-            await Task.WhenAll(bob.AskAsync(new Add(1)), bob.AskAsync(new Add(2)), Get("bank/new").AskAsync(new Add(4)));
+            await Task.WhenAll(bob.AskAsync(new Add(1)), bob.AskAsync(new Add(2)), created.AskAsync(new Add(4)));
             return $"{await bob.AskAsync(new GetCount())}";
         });
 

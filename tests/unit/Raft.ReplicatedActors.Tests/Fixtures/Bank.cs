@@ -62,9 +62,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         {
             Group = _catalog.Groups == 1 ? 0 : null,
             Runner = _node ?? new FakeNode(() => Now, Keep),
-            Calls = () => (ActorClient)Actors!,
+            Calls = () => ((ActorClient)Actors!).OfHandlers,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
-            Filters = filter is null ? ActorFilters.None : new ActorFilters(() => [filter]),
+            Filters = filter is null ? ActorFilters.None : new(() => [filter], () => ((ActorClient)Actors!).OfHandlers),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
             IsArchived = isArchived,
