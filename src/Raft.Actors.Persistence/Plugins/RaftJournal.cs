@@ -15,6 +15,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
     private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.Journal);
+    private readonly ReplacedJournal? _replaced = ReplacedJournal.Of(Context.System);
     private readonly CallOrder _order = new();
     private readonly RequestValue<SnapshotCriteria> _laterSnapshots = new();
 
@@ -24,14 +25,15 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
     private readonly Lock _answering = new();
 
-    public override Task<long> ReadHighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        _order.RunAsync(persistenceId, async () =>
-        {
-            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
-            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
-            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
-        });
+    /// <summary>Every recovery calls this first.</summary>
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        var highest = await HighestAsync(persistenceId, cancellationToken).ConfigureAwait(false);
+        if (_replaced is not null)
+            await _replaced.RequireImportedAsync(persistenceId, highest, cancellationToken).ConfigureAwait(false);
+        return highest;
+    }
 
     public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
@@ -80,7 +82,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>The bound is fixed first, so that a deletion of everything never takes later events.</summary>
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
-        var reading = ReadHighestSequenceNrAsync(persistenceId, 0, cancellationToken);
+        var reading = HighestAsync(persistenceId, cancellationToken);
         return _deletions.RunAsync(persistenceId, async () =>
         {
             var highest = await reading.ConfigureAwait(false);
@@ -90,6 +92,14 @@ internal sealed class RaftJournal : AsyncWriteJournal
             return Done.Instance;
         });
     }
+
+    private Task<long> HighestAsync(string persistenceId, CancellationToken cancellationToken) =>
+        _order.RunAsync(persistenceId, async () =>
+        {
+            var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
+            var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId };
+            return (await group.AskAsync(new Request { Read = read }, cancellationToken).ConfigureAwait(false)).End;
+        });
 
     private bool Replay(Receive receive, ReplayMessages request) =>
         _laterSnapshots.With(_groups.Loads.Take(request), () => base.AroundReceive(receive, request));
