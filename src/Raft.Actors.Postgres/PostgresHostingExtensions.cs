@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
@@ -42,8 +43,9 @@ public static class PostgresHostingExtensions
             .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)
             .AddHocon(Unfiltered, HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(folder, (_, host) =>
+            .WithJournal(folder, (system, host) =>
             {
+                if (options.Folder is { } given) LastingFolder.Require(system, "the Folder of WithPostgresJournal", given);
                 database.Require(host);
                 return new PostgresMonitor(database, folder, host);
             });

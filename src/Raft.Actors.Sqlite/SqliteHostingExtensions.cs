@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
@@ -42,7 +43,8 @@ public static class SqliteHostingExtensions
     /// <param name="folder">A folder for this node only, on a local disk. It is created if it does not exist.</param>
     /// <exception cref="ArgumentException"><paramref name="folder"/> is empty.</exception>
     /// <exception cref="RaftConfigurationException">
-    /// At the start of the host: another node uses the folder, or the file can't be used.
+    /// At the start of the host: another node uses the folder, the file can't be used, or the path is relative outside
+    /// Development.
     /// </exception>
     public static AkkaConfigurationBuilder WithSqliteJournal(this AkkaConfigurationBuilder builder, string folder) =>
         builder.WithSqliteJournal(folder, _ => { });
@@ -56,7 +58,7 @@ public static class SqliteHostingExtensions
         this AkkaConfigurationBuilder builder, string folder, Action<SqliteJournalOptions> configure)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
-        return builder.WithFolder(Path.GetFullPath(folder), held: null, configure);
+        return builder.WithFolder(folder, Path.GetFullPath(folder), held: null, configure);
     }
 
     /// <summary>
@@ -84,11 +86,12 @@ public static class SqliteHostingExtensions
             throw new RaftConfigurationException(
                 $"{sharedFolder} is the folder of one node. Pass the folder that contains those of all: n1, n2 and so on.");
         var claim = ReplicaClaim.Take(sharedFolder);
-        return claim.AddTo(builder).WithFolder(claim.Folder, claim.Held, configure);
+        return claim.AddTo(builder).WithFolder(sharedFolder, claim.Folder, claim.Held, configure);
     }
 
     private static AkkaConfigurationBuilder WithFolder(
-        this AkkaConfigurationBuilder builder, string path, FileStream? held, Action<SqliteJournalOptions>? configure)
+        this AkkaConfigurationBuilder builder, string given, string path, FileStream? held,
+        Action<SqliteJournalOptions>? configure)
     {
         var options = new SqliteJournalOptions();
         configure?.Invoke(options);
@@ -100,9 +103,14 @@ public static class SqliteHostingExtensions
             .AddHocon($"{Plugin}\n{SqliteMonitor.ConfigOf(file)}", HoconAddMode.Prepend)
             .AddHocon("akka.persistence.journal.sql { disk-reserve = 16MiB, replay-filter.mode = fail }", HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(path, (system, host) =>
-                new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
-                    .Open(path, NodeOf(system.Settings.Config), wasThere: false), held, isLocal: true);
+            .WithJournal(path, Open, held, isLocal: true);
+
+        INodeJournal Open(ActorSystem system, JournalHost host)
+        {
+            LastingFolder.Require(system, "the folder of the SQLite journal", given);
+            return new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
+                .Open(path, NodeOf(system.Settings.Config), wasThere: false);
+        }
     }
 
     /// <summary>A service may put files of its own there, such as a snapshot store, before its ActorSystem starts.</summary>

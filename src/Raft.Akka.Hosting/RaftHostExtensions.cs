@@ -23,7 +23,8 @@ public static class RaftHostExtensions
     /// <summary>
     /// Hosts the replicated actors of the application and of the projects that it references. Without settings, the process is
     /// one durable node that listens on loopback; the configuration section <c>Raft</c> makes it a node of a cluster, or a client
-    /// (docs/hosting.md). A web application also gets the dashboard, health checks, and problem details for failed calls.
+    /// (docs/hosting.md). Outside Development, a node needs an absolute path in <c>Raft:Data</c>. A web application also gets the
+    /// dashboard, health checks, and problem details for failed calls.
     /// </summary>
     /// <remarks>If the application has an ActorSystem of its own, call <c>AddAkka</c> first, and Raft runs in that.</remarks>
     /// <example>
@@ -71,12 +72,13 @@ public static class RaftHostExtensions
         var settings = ServiceSettings.Read(configuration, root, isComplete: false);
         if (settings.IssueTo is not null && !settings.HasName && ServiceSystem.AkkaOf(services) is not null)
             throw new RaftConfigurationException("Certificates contain the name that AddAkka gets; give it as Raft:Name too.");
-        if (settings.IssueTo is { } folder) CertificateIssue.RunAndExit(ServiceSettings.Read(configuration, root), folder);
+        if (settings.IssueTo is { } folder)
+            CertificateIssue.RunAndExit(ServiceSettings.Read(configuration, root).WithLastingFolders(environment), folder);
         ServicePreloading.Begin(settings);
         var raft = new RaftBuilder(services, settings, environment.ApplicationName);
         configure?.Invoke(raft);
         raft.Complete();
-        services.AddSingleton(settings).AddSingleton(provider => new BuiltSettings(provider, settings, root));
+        services.AddSingleton(settings).AddSingleton(provider => new BuiltSettings(provider, settings, environment));
         ServiceSystem.AddTo(services, settings.Name, raft);
         WebSetup.AddTo(services, raft);
         RaftLogger.KeepFormerLevels(services);

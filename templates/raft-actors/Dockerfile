@@ -5,4 +5,5 @@ COPY publish .
 RUN mkdir -p /data /certs && chown -R $APP_UID /data /certs
 USER $APP_UID
 ENV Raft__Data=/data
+VOLUME /data
 ENTRYPOINT ["dotnet", "Service.dll"]

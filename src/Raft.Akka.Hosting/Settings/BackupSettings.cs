@@ -18,16 +18,20 @@ internal sealed class BackupSettings(SectionReader read, string root)
     private readonly TimeSpan? _keep = read.Value("Backup:Keep", BackupText.DurationRule, BackupText.Duration);
     private readonly bool _restoresIfEmpty = read.Flag("Backup:RestoreIfEmpty") ?? false;
 
+    /// <summary>The full path of the address; null if that is no folder.</summary>
+    public string? Folder => _to is not null && BackupText.IsFolder(_to) ? _to : null;
+
+    /// <summary>Whether the folder was given as an absolute path.</summary>
+    public bool IsAbsolute => read.IsAbsolute(To);
+
     /// <exception cref="RaftConfigurationException">The settings don't fit together, or to the data folder.</exception>
-    public void Check(SectionReader section, string data, string webRoot)
+    public void Check(string data)
     {
         if (_to is null && _restoresIfEmpty)
-            throw section.Wrong("Backup:RestoreIfEmpty", $"needs Raft:{To}, or a node without data would start empty.");
-        if (_to is null) return;
-        if (BackupText.IsFolder(_to) && BackupText.WhyNotIn(_to, data) is { } why) throw section.Wrong(To, why);
-        if (section.IsEmpty(Key)) section.Warnings.Add($"Raft:{Key} is empty, so the backups are not encrypted.");
-        if (_to.StartsWith(webRoot, StringComparison.OrdinalIgnoreCase))
-            section.Warnings.Add($"Raft:{To} is below wwwroot, from where the application may serve all data. Move it.");
+            throw read.Wrong("Backup:RestoreIfEmpty", $"needs Raft:{To}, or a node without data would start empty.");
+        if (Folder is not null && BackupText.WhyNotIn(Folder, data) is { } why) throw read.Wrong(To, why);
+        if (_to is not null && read.IsEmpty(Key))
+            throw read.Wrong(Key, "is empty, so the backups would not be encrypted. Give it a value, or remove it.");
     }
 
     /// <exception cref="RaftConfigurationException">The address or the key is wrong.</exception>

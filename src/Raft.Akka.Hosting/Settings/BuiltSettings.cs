@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Configuration;
 
 namespace Raft.Hosting.Settings;
@@ -9,14 +10,14 @@ internal sealed class BuiltSettings
 {
     /// <param name="services">The application's services.</param>
     /// <param name="early">What <c>UseRaft</c> has read, and has chosen its services by.</param>
-    /// <param name="root">The content root.</param>
+    /// <param name="environment">The host's environment.</param>
     /// <exception cref="RaftConfigurationException">A setting is wrong, or has come too late.</exception>
-    public BuiltSettings(IServiceProvider services, ServiceSettings early, string root)
+    public BuiltSettings(IServiceProvider services, ServiceSettings early, IHostEnvironment environment)
     {
         var configuration = services.GetRequiredService<IConfiguration>();
         Value = services.GetService<TemporaryNode>() is { } temporary
             ? ServiceSettings.ReadAlone(configuration, temporary.Folder)
-            : ServiceSettings.Read(configuration, root);
+            : ServiceSettings.Read(configuration, environment.ContentRootPath).WithLastingFolders(environment);
         var late = Value.IsClient != early.IsClient ? "Contacts"
             : Value.Name != early.Name ? "Name"
             : Value.IssueTo is not null ? "IssueTo"

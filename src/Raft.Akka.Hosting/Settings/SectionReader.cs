@@ -14,6 +14,7 @@ internal sealed class SectionReader
     private readonly ILookup<string, (string Key, string Value)> _given;
     private readonly Dictionary<string, string> _known = [];
     private readonly HashSet<string> _empty;
+    private readonly HashSet<string> _absolute = [];
     private readonly List<IConfigurationProvider> _sources;
 
     /// <param name="configuration">The application's configuration.</param>
@@ -38,6 +39,9 @@ internal sealed class SectionReader
     /// <summary>Whether a key is there, but without a value.</summary>
     public bool IsEmpty(string key) => _empty.Contains(Normal(key)) && !_given.Contains(Normal(key));
 
+    /// <summary>Whether <see cref="Folder"/> has found an absolute path in a key.</summary>
+    public bool IsAbsolute(string key) => _absolute.Contains(key);
+
     /// <summary>Returns the full path of a folder; null if it is not set.</summary>
     /// <exception cref="RaftConfigurationException">A shell should have expanded it.</exception>
     public string? Folder(string key, string root)
@@ -47,6 +51,7 @@ internal sealed class SectionReader
             if (Verbatim(key) is not { } text) return null;
             var typed = TypedPath.Parse(text, root);
             if (typed.Warning is { } warning) Warnings.Add($"{_path}:{key} {warning}");
+            if (Path.IsPathFullyQualified(typed.Path)) _absolute.Add(key);
             return Path.GetFullPath(typed.Path, root);
         }
         catch (FormatException e)

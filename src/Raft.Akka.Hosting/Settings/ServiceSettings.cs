@@ -1,7 +1,9 @@
 using System.Globalization;
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
@@ -22,6 +24,7 @@ internal sealed class ServiceSettings
     /// <summary>The other keys of <c>raft</c> in HOCON. The groups check whether they fit together.</summary>
     private readonly Dictionary<string, string> _keys = [];
     private readonly Action<ReplicatedActorsOptions> _actors;
+    private readonly bool _isDataAbsolute;
 
     private ServiceSettings(SectionReader read, string root, bool isComplete)
     {
@@ -42,12 +45,10 @@ internal sealed class ServiceSettings
         }
 
         read.RequireKnown();
+        _isDataAbsolute = read.IsAbsolute("Data");
         if (isComplete) Check(read);
-        if (isComplete && !IsClient) Backup.Check(read, Data, Path.Combine(root, "wwwroot"));
-        if (Data.StartsWith(Path.Combine(root, "wwwroot"), StringComparison.OrdinalIgnoreCase))
-            read.Warnings.Add("Raft:Data is below wwwroot, from where the application may serve all data and keys. Move it.");
-        if (read.IsEmpty("Data") && !IsClient)
-            read.Warnings.Add($"Raft:Data is empty, so the data goes to {Data}. In a container, that ends with the container.");
+        if (isComplete && !IsClient) Backup.Check(Data);
+        if (isComplete) RequireUnserved(read, Path.Combine(root, "wwwroot"));
         Warnings = read.Warnings;
     }
 
@@ -130,6 +131,17 @@ internal sealed class ServiceSettings
         $"Without Raft:Certificates a process listens only on loopback, not at {where}. Run it once with --Raft:IssueTo FOLDER "
         + "and give each process its folder; or on a network that you trust, set Raft:Tls to false.");
 
+    /// <summary>A client stores nothing, unless it issues its certificate with the CA in <see cref="Data"/>.</summary>
+    /// <exception cref="RaftConfigurationException">A folder with data depends on where the process starts.</exception>
+    public ServiceSettings WithLastingFolders(IHostEnvironment environment)
+    {
+        if (environment.IsDevelopment() || (IsClient && IssueTo is null)) return this;
+        if (!_isDataAbsolute) throw LastingFolder.Refusal("Raft:Data", $"set Raft__Data={Data}");
+        return IsClient || Backup.Folder is not { } backups || Backup.IsAbsolute
+            ? this
+            : throw LastingFolder.Refusal("Raft:Backup:To", $"set Raft__Backup__To={backups}");
+    }
+
     public void ApplyTo(ReplicatedActorsOptions options) => _actors(options);
 
     /// <summary>
@@ -189,6 +201,16 @@ internal sealed class ServiceSettings
     private static IReadOnlyList<RaftMember> MembersOf(SectionReader read, string key) => UserInput.Parse(
         () => RaftMember.ParseList(string.Join(',', read.List(key))),
         e => read.Wrong(key, $"is wrong: {e.Message}"));
+
+    private void RequireUnserved(SectionReader read, string webRoot)
+    {
+        var below = webRoot + Path.DirectorySeparatorChar;
+        foreach (var (key, folder) in new[] { ("Data", Data), ("Backup:To", Backup.Folder) })
+        {
+            if ($"{folder}{Path.DirectorySeparatorChar}".StartsWith(below, StringComparison.OrdinalIgnoreCase))
+                throw read.Wrong(key, "is below wwwroot, from where the application may serve it to anybody. Move it.");
+        }
+    }
 
     private void Check(SectionReader read)
     {

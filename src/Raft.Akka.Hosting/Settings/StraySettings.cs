@@ -11,19 +11,23 @@ internal static class StraySettings
     private static readonly string[] OfService = ["Data", "SignLog", "Postgres", "Api:Token", "Api:CreateToken", "Api:Path"];
 
     /// <summary>Without these, a node would take another place than it was meant to.</summary>
-    private static readonly string[] OfIdentity = ["NodeId", "Members", "BootstrapExpect", "ClusterId"];
+    private static readonly string[] OfIdentity = ["NodeId", "Members", "BootstrapExpect", "ClusterId", "JournalCluster"];
+
+    /// <summary>Without these, a service would have no backups, or begin empty beside them.</summary>
+    private static readonly string[] OfBackups = ["Backup:To", "Backup:RestoreIfEmpty"];
 
     /// <exception cref="RaftConfigurationException">One is set that a service must not do without.</exception>
     public static void RequireNoVariables(IConfiguration configuration)
     {
-        foreach (var stray in Find(configuration, OfService.Concat(OfIdentity))) throw new RaftConfigurationException(stray);
+        foreach (var stray in Find(configuration, [.. OfService, .. OfIdentity, .. OfBackups]))
+            throw new RaftConfigurationException(stray);
     }
 
     /// <summary>Returns a warning for each that is set. A variable may be meant for <c>raft</c> in the same shell.</summary>
     public static IEnumerable<string> Warnings(IConfiguration configuration) => Find(
         configuration,
         Setting.All.Where(setting => setting.Key != "raft.group").Select(setting => ServiceSettings.NameOf(setting.Key))
-            .Concat(["Backup:To", "Backup:Key", "Backup:Every", "Backup:Keep", "Backup:RestoreIfEmpty"]));
+            .Concat([.. OfBackups, "Backup:Key", "Backup:Every", "Backup:Keep"]));
 
     /// <exception cref="RaftConfigurationException">One lacks its value, or the shell has split a list.</exception>
     public static void RequireWholeOptions(IReadOnlyList<string> arguments)

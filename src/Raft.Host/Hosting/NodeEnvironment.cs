@@ -32,7 +32,7 @@ internal static class NodeEnvironment
         var variables = new IdentityKeys(files).Complete(given, DataFolderOf(given));
         var members = variables.Parse("RAFT_MEMBERS", RaftMember.ParseList);
         var expect = variables.Parse("RAFT_BOOTSTRAP_EXPECT", ParseExpect);
-        return (members, expect) switch
+        var options = (members, expect) switch
         {
             (not null, null) => WithMembers(variables, members),
             (null, { } count) => WithBootstrap(variables, count),
@@ -42,6 +42,9 @@ internal static class NodeEnvironment
                 "RAFT_MEMBERS is not set. Name every member, such as n1=10.0.0.1:4053,n2=10.0.0.2:4053,n3=10.0.0.3:4053, or "
                 + "set RAFT_BOOTSTRAP_EXPECT=3 and RAFT_SEED_NODES to bootstrap a cluster."),
         };
+        return given.Path("RAFT_DATA") is not null ? options : throw new BadVariableException(
+            "RAFT_DATA is not set, so a node that starts elsewhere would begin empty. To keep the present folder, which in a "
+            + $"container must be on a volume, set RAFT_DATA={Path.GetFullPath(options.DataFolder)}");
     }
 
     private static NodeOptions WithMembers(Variables variables, IReadOnlyList<RaftMember> members)

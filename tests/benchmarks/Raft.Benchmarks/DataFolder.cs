@@ -11,7 +11,8 @@ internal static class DataFolder
     public static Option<string> Option(string parent = "") => new("--data")
     {
         Description = "Folder for the data; it must be on a disk and not exist. It is deleted afterwards.",
-        DefaultValueFactory = _ => Path.Combine(parent, $"raft-benchmarks-{Guid.NewGuid():N}"),
+        DefaultValueFactory = _ => Path.GetFullPath(Path.Combine(parent, $"raft-benchmarks-{Guid.NewGuid():N}")),
+        CustomParser = result => Path.GetFullPath(result.Tokens[0].Value),
     };
 
     /// <summary>Runs a benchmark in the folder, and reports why it failed.</summary>

@@ -22,7 +22,7 @@ internal sealed record Node(string Id, string[] Members, string Folder, string C
         builder.Services.AddAkka("service", akka =>
         {
             akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-                .WithSqliteJournal(Folder)
+                .WithSqliteJournal(Path.GetFullPath(Folder))
                 .WithRaftTls(Certificates, tls => tls.CreateCertificates = true);
             foreach (var group in groups)
                 akka.WithRaft<KeyValueStore>(group, options => (options.NodeId, options.Members) = (Id, Members));

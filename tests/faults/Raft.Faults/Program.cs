@@ -18,7 +18,12 @@ var lease = new Option<bool>("--lease") { Description = "Partition an Akka clust
 var service = new Option<string?>("--service") { Description = "The program of a service to strike instead of raft nodes." };
 var seed = NumberOption.Create("--seed", "What the choices are made from.", Random.Shared.Next(1_000_000), 0, 1_000_000);
 var network = new Option<string>("--network") { Description = "What the names of the namespaces begin with.", Required = true };
-var data = new Option<string>("--data") { Description = "Folder for journals and logs.", Required = true };
+var data = new Option<string>("--data")
+{
+    Description = "Folder for journals and logs.",
+    Required = true,
+    CustomParser = result => Path.GetFullPath(result.Tokens[0].Value),
+};
 only.Validators.Add(result =>
 {
     try

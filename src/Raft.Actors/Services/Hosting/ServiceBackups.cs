@@ -61,6 +61,7 @@ internal sealed class ServiceBackups
     {
         if (system.Settings.Setup.Get<BackupSetup>() is not { HasValue: true, Value: var setup } || program.Groups.Count == 0)
             return null;
+        if (setup.Options.To is { } to && BackupText.IsFolder(to)) LastingFolder.Require(system, "the folder of the backups", to);
         var config = system.Settings.Config;
         var first = PlacementPlan.Of(config, program)?.ConfigOfSystem ?? RaftConfig.ForGroup(config, program.Groups[0].Id);
         var backups = new ServiceBackups(system, setup, new RaftSettings(first));
@@ -118,11 +119,11 @@ internal sealed class ServiceBackups
         if (!await IsEmptyAsync(program).ConfigureAwait(false)) return;
         var (log, self, address) = (_service.Log, _service.Self, _setup.Bucket.Address);
         var contents = await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false);
+        var setting = _setup.Options.IsOfNodeProgram ? "RAFT_BACKUP_RESTORE_IF_EMPTY" : "RestoreIfEmpty";
         if (contents.IsEmpty)
-        {
-            log.Warning("{Address} has no backups, so {Node} starts empty.", address, self);
-            return;
-        }
+            throw new RaftConfigurationException(
+                $"{self} has no data, and {address} has no backups to restore. Correct the address; or if the service is new, "
+                + $"start it once without {setting}.");
 
         var members = _first.Members.Count > 0 ? _first.Members.Select(member => member.Id) : contents.Voters;
         NodeId[] others = [.. members.Except([self])];

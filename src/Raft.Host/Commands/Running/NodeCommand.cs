@@ -27,7 +27,7 @@ internal static class NodeCommand
               RAFT_SEED_NODES             host:port,... of the lighthouses through which the nodes find each other
             and
               RAFT_NODE_ID                name of this node; default: the name stored in RAFT_DATA, else the host name
-              RAFT_DATA                   data folder; default: data
+              RAFT_DATA                   data folder; required
               RAFT_JOURNAL                sqlite, for a file in the data folder, or postgres; default: sqlite
               RAFT_JOURNAL_CONNECTION     the PostgreSQL database: Host=...;Database=...;Username=...;Password=...
               RAFT_BACKUP_TO              where automatic backups go: a folder, s3://BUCKET/PREFIX or azblob://CONTAINER/PREFIX

@@ -50,7 +50,7 @@ internal static class Hosting
     public static void InPostgreSql(WebApplicationBuilder builder, string connectionString)
     {
         builder.Services.AddAkka("seats", akka => akka
-            .WithPostgresJournal(connectionString, journal => journal.Folder = "data/n1")
+            .WithPostgresJournal(connectionString, journal => journal.Folder = "/data/n1")
             .WithRaft<SeatPlan>("seats", options => options.JournalCluster = "seats"));
     }
 

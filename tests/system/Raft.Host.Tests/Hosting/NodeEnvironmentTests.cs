@@ -106,12 +106,21 @@ public sealed class NodeEnvironmentTests
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    public void Without_a_data_folder_a_node_is_told_the_line_that_keeps_the_present_one(string? data) => Assert.EndsWith(
+        $"set RAFT_DATA={Path.GetFullPath("data")}",
+        Assert.Throws<BadVariableException>(
+            () => Read(("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=a:1"), ("RAFT_DATA", data))).Message,
+        StringComparison.Ordinal);
+
     private static NodeOptions Read(string? preference) =>
         Read(("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=127.0.0.1:4053"), (Preference, preference));
 
     private static NodeOptions Journal(string kind, string connection) => Read(
         ("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=a:1"), ("RAFT_JOURNAL", kind), ("RAFT_JOURNAL_CONNECTION", connection));
 
-    private static NodeOptions Read(params (string Name, string? Value)[] variables) =>
-        NodeEnvironment.Read(variables.ToDictionary(v => v.Name, v => v.Value).GetValueOrDefault);
+    private static NodeOptions Read(params (string Name, string? Value)[] variables) => NodeEnvironment.Read(
+        variables.UnionBy([("RAFT_DATA", "data")], v => v.Item1).ToDictionary().GetValueOrDefault);
 }

@@ -137,6 +137,10 @@ public sealed class TypedVariablesTests : IDisposable
         return Read("", all);
     }
 
-    private NodeOptions Read(string file, Dictionary<string, string> variables) =>
-        NodeEnvironment.Read(new Variables(variables.GetValueOrDefault, _warnings.Add), ConfigurationFactory.ParseString(file));
+    private NodeOptions Read(string file, Dictionary<string, string> variables)
+    {
+        variables.TryAdd("RAFT_DATA", "data");
+        return NodeEnvironment.Read(
+            new Variables(variables.GetValueOrDefault, _warnings.Add), ConfigurationFactory.ParseString(file));
+    }
 }

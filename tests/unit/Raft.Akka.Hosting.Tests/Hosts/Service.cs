@@ -23,7 +23,8 @@ internal sealed class Service(WebApplication app) : IAsyncDisposable
             new WebApplicationOptions { ContentRootPath = root.Path, EnvironmentName = environment });
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Configuration.AddCommandLine([.. Quick.Concat(settings).Select(setting => $"--Raft:{setting}")]);
+        string[] all = [$"Data={root.File("data")}", .. Quick, .. settings];
+        builder.Configuration.AddCommandLine([.. all.Select(setting => $"--Raft:{setting}")]);
         return builder;
     }
 

@@ -91,6 +91,7 @@ public sealed class ServiceTests : IDisposable
         string[] settings = ["NodeId=n1", members, "Actors:Groups=1", "Client:RequestTimeout=3s", "Actors:StartTimeout=10m"];
         using var first = new HostBuilder()
             .UseContentRoot(_root.Path)
+            .UseEnvironment(Environments.Development)
             .ConfigureAppConfiguration(
                 configuration => configuration.AddCommandLine([.. settings.Select(one => $"--Raft:{one}")]))
             .UseRaft(Counters)

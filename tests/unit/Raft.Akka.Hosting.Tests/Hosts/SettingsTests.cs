@@ -33,6 +33,9 @@ public sealed class SettingsTests
     [InlineData("Name=my.shop", "Raft:Name is 'my.shop'; use 1 to 64 letters, digits and dashes.")]
     [InlineData("Backup:To=data/backups", "Raft:Backup:To is inside the data folder")]
     [InlineData("Backup:To= Backup:RestoreIfEmpty=true", "Raft:Backup:RestoreIfEmpty needs Raft:Backup:To")]
+    [InlineData("Backup:To=backups Backup:Key=", "Raft:Backup:Key is empty")]
+    [InlineData("Backup:To=wwwroot/backups", "Raft:Backup:To is below wwwroot")]
+    [InlineData("Data=wwwroot", "Raft:Data is below wwwroot")]
     [InlineData("Backup:Keep=7", "Raft:Backup:Keep is '7'; it must be a duration with a unit")]
     public void A_wrong_setting_gets_one_sentence(string settings, string why) =>
         Assert.StartsWith(why, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message, StringComparison.Ordinal);
@@ -102,10 +105,6 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public void An_empty_data_folder_gets_a_warning_that_names_the_default() =>
-        Assert.StartsWith("Raft:Data is empty, so the data goes to ", Read("Data=").Warnings.Single(), StringComparison.Ordinal);
-
-    [Fact]
     public void An_option_without_a_value_is_refused() =>
         Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:CreateToken"]));
 
@@ -113,6 +112,8 @@ public sealed class SettingsTests
     [InlineData("RAFT_NODE_ID", "Raft__NodeId")]
     [InlineData("RAFT_API_TOKEN", "Raft__Api__Token")]
     [InlineData("Raft.Data", "Raft__Data")]
+    [InlineData("RAFT_JOURNAL_CLUSTER", "Raft__JournalCluster")]
+    [InlineData("RAFT_BACKUP_TO", "Raft__Backup__To")]
     public void A_setting_outside_the_section_is_refused_with_its_counterpart(string key, string variable) => Assert.EndsWith(
         $"the variable {variable}, instead.",
         Assert.Throws<RaftConfigurationException>(

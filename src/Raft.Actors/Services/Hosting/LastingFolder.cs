@@ -1,0 +1,28 @@
+using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Configuration;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>Outside Development, a folder with a service's data must not depend on where the process is started.</summary>
+internal static class LastingFolder
+{
+    /// <summary>Checks a folder that a method of the builder was given. A tool without a host has no environment.</summary>
+    /// <param name="system">The ActorSystem.</param>
+    /// <param name="option">What the user calls the folder.</param>
+    /// <param name="folder">The path as it was given.</param>
+    /// <exception cref="RaftConfigurationException">It is relative.</exception>
+    public static void Require(ActorSystem system, string option, string folder)
+    {
+        if (!Path.IsPathFullyQualified(folder)
+            && ServiceRuntime.ServicesOf(system).GetService<IHostEnvironment>()?.IsDevelopment() == false)
+            throw Refusal(option, $"use {Path.GetFullPath(folder)}");
+    }
+
+    /// <param name="option">What the user calls the folder.</param>
+    /// <param name="remedy">What keeps the present folder. No full stop follows it, so that it can be copied.</param>
+    public static RaftConfigurationException Refusal(string option, string remedy) => new(
+        $"Outside Development, {option} must be an absolute path, or a process that starts elsewhere would begin empty. To keep "
+        + $"the present folder, which in a container must be on a volume, {remedy}");
+}
