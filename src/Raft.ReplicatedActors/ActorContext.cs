@@ -27,7 +27,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public string Name => name;
 
     /// <summary>
-    /// Whether the actor has handled a command before this message, and has not been deleted since. A unit test can set it.
+    /// Whether a command has changed the actor before this message, and it has not been deleted since. A unit test can set it.
     /// </summary>
     public bool Exists
     {
@@ -229,7 +229,8 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public void Publish(object value) => Add(new PublishEvent(value ?? throw new ArgumentNullException(nameof(value))));
 
     /// <summary>
-    /// Removes the actor with its state and its reminders after this command. The next command finds a new actor.
+    /// Removes the actor with its state and its reminders after this command. The next command finds a new actor. This one
+    /// fails if it goes on to change the state, or to start a reminder, a timer or a subscription.
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
@@ -251,6 +252,10 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     internal static ActorDefinitionException NotYet(string what) =>
         new($"{what} is available only when all members of the group run this release of Raft.ReplicatedActors.");
 
+    /// <summary>The exception for what a deletion would drop.</summary>
+    internal static ActorDefinitionException ChangedAfterDeletion(string what) => new(
+        $"{what} after Context.Delete(), which would be lost: to start the actor over, assign a new state and don't delete it.");
+
     /// <summary>Returns the actions for the decision. Any later one is refused.</summary>
     internal IReadOnlyList<RecordedAction> Close() => _actions.Close();
 
@@ -270,6 +275,10 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         if (Scope is { IsQuery: true })
             throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.");
         if (_actions.IsClosed || Scope is { IsEnded: true }) throw Ended();
+        if (Scope is { IsDeleting: true } && action
+            is SetReminder or SetReminderAt or SetReminderEvery or ReplicatedActors.StartTimer or ChangePublishers { IsOn: true })
+            throw ChangedAfterDeletion($"{Scope.ActorClass.Name}.{Scope.Signature} starts a reminder, timer or subscription");
+        if (action is DeleteActor) Scope?.OnDeleting();
         var recorded = Scope?.Record(action) ?? (IsReplayed ? new RecordedAction(action) : new UnitTestAction(action));
         recorded.IsOneWayCall = isOneWayCall;
         if (Scope is { IsEnded: true } || !_actions.TryAdd(recorded)) throw Ended();
@@ -330,6 +339,9 @@ internal interface IHandlerScope
     /// <inheritdoc cref="ActorContext.Exists"/>
     bool Exists { get; }
 
+    /// <summary>Whether the handler has called <see cref="ActorContext.Delete"/>.</summary>
+    bool IsDeleting { get; }
+
     /// <summary>Whether the activation for a query would have started a timer.</summary>
     bool WantsTimers { get; set; }
 
@@ -350,6 +362,9 @@ internal interface IHandlerScope
 
     /// <exception cref="ActorDefinitionException">The handler is not asynchronous.</exception>
     IActorClient Actors { get; }
+
+    /// <summary>The state must not change from here on.</summary>
+    void OnDeleting();
 
     /// <summary>Logs, once, that work which the handler has left running was refused or has failed.</summary>
     void ReportLate(string why);

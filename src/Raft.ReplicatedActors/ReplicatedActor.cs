@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Raft.Actors.StateMachines;
 
 namespace Raft.ReplicatedActors;
@@ -47,6 +48,9 @@ public abstract class ReplicatedActor
 
     /// <summary>Set by each use of the state.</summary>
     internal bool HasUsedState { get; set; }
+
+    /// <summary>Counts the assignments to the state. One is a change even if the value is equal.</summary>
+    internal int Assignments { get; private protected set; }
 
     /// <summary>Whether the calling code does not belong to the handler that is using this object.</summary>
     private protected bool IsLate => _onLateWork is not null && (_handler is not { } own || RunningHandler.Current != own);
@@ -98,6 +102,12 @@ public abstract class ReplicatedActor
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
 
+    /// <summary>Gives a new actor a state that it shares with nothing.</summary>
+    internal abstract void CopyNewState(IRaftCodec codec);
+
+    /// <inheritdoc cref="IStateCodec.HashOf"/>
+    internal abstract ulong? HashState(IStateCodec codec);
+
     /// <summary>Whether a class of actors with this type of state declares it as nullable.</summary>
     internal abstract bool MayBeNullIn(Type actor);
 
@@ -123,7 +133,7 @@ public abstract class ReplicatedActor
 }
 
 /// <summary>
-/// An actor whose state is replicated by a Raft group. It exists as soon as somebody sends it a command, and processes one
+/// An actor whose state is replicated by a Raft group. It exists as soon as a command changes it, and processes one
 /// command at a time. The leader of the group runs the handler, and all nodes store what came out. If the leader fails before
 /// that is committed, the next one runs the handler again.
 /// </summary>
@@ -159,6 +169,10 @@ public abstract class ReplicatedActor
 /// </typeparam>
 public abstract class ReplicatedActor<TState> : ReplicatedActor
 {
+    /// <summary>Whether a state can change only by an assignment.</summary>
+    private static readonly bool HasNoParts =
+        !RuntimeHelpers.IsReferenceOrContainsReferences<TState>() || typeof(TState) == typeof(string);
+
     private TState? _state;
     private bool _hasState;
     private object? _unknownMembers;
@@ -166,7 +180,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     /// <summary>The state as it was last read or written.</summary>
     private volatile StoredState? _stored;
 
-    /// <summary>The state. A new actor has <see cref="NewState"/>.</summary>
+    /// <summary>The state. A new actor has a copy of <see cref="NewState"/>. A query that changes it fails.</summary>
     /// <exception cref="InvalidOperationException">The calling code does not belong to the handler that is running.</exception>
     protected TState State
     {
@@ -178,7 +192,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
 
         set
         {
-            if (!IsLate) Own = value;
+            if (!IsLate) (Own, Assignments) = (value, Assignments + 1);
             else Refuse();
         }
     }
@@ -204,6 +218,21 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     internal sealed override object? Unknown => _unknownMembers;
 
     internal sealed override void RequireState() => _ = Own;
+
+    internal sealed override void CopyNewState(IRaftCodec codec)
+    {
+        if (Own is not { } state || HasNoParts) return;
+        try
+        {
+            Own = codec.Read<TState>(new ReadOnlySequence<byte>(codec.Write(state)));
+        }
+        catch (Exception) when (!ReferenceEquals(state, NewState()))
+        {
+            // A state of its own need not be valid before its first command has filled it.
+        }
+    }
+
+    internal sealed override ulong? HashState(IStateCodec codec) => HasNoParts ? 0 : codec.HashOf(_state);
 
     internal sealed override bool MayBeNullIn(Type actor) => DefaultState<TState>.MayBeNullIn(actor);
 

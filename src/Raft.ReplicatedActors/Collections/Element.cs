@@ -21,6 +21,9 @@ internal sealed class Element<T>
     /// <summary>The members that another build has stored, and this one lacks.</summary>
     private object? Unknown { get; set; }
 
+    /// <summary>The hash of the value at the last look; null before that.</summary>
+    private ulong? Hash { get; set; }
+
     /// <summary>Returns a new element. It keeps the unknown members of the one that it replaces, as in any state.</summary>
     public static Element<T> Of(T value, string name = "", Element<T>? replaced = null) =>
         new() { Value = value, Name = name, IsLoaded = true, Unknown = replaced?.Unknown };
@@ -47,7 +50,8 @@ internal sealed class Element<T>
     /// </summary>
     public void Write(Utf8JsonWriter json, JsonSerializerOptions options)
     {
-        if (Unknown is not null && RowScopes.IsEntered) json.WriteRawValue(RowScopes.Current!.Encode(Value, Unknown).Value.Span);
+        if (Unknown is not null && RowScopes.IsEntered && RowScopes.Current is { IsHashing: false } scope)
+            json.WriteRawValue(scope.Encode(Value, Unknown).Value.Span);
         else JsonSerializer.Serialize(json, Value, options);
     }
 
@@ -55,6 +59,13 @@ internal sealed class Element<T>
     {
         (Value, Unknown, IsLoaded) = (scope.Decode<T>(Row!, out var unknown), unknown, true);
         return this;
+    }
+
+    /// <summary>Whether the value has changed since the last look.</summary>
+    public bool Look(IRowScope scope)
+    {
+        (var former, Hash) = (Hash, scope.HashOf(Value));
+        return former is not null && former != Hash;
     }
 
     /// <summary>Returns the row to store under a key; null if that has it already.</summary>

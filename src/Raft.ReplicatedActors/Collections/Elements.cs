@@ -17,6 +17,7 @@ internal sealed class Elements<T>(string keys)
     private OrderedMap<Element<T>?> _touched = new();
     private CollectionHandle? _handle;
     private RowPage? _page;
+    private long _changes;
 
     public int Count { get; set; }
 
@@ -77,7 +78,9 @@ internal sealed class Elements<T>(string keys)
         if (element.IsLoaded) return element;
         var scope = Scope;
         element.Load(scope);
-        if (!scope.IsValue<T>()) Set(key, element);
+        if (scope.IsValue<T>()) return element;
+        element.Look(scope);
+        _touched.Set(key, element, out _);
         return element;
     }
 
@@ -85,6 +88,7 @@ internal sealed class Elements<T>(string keys)
     /// <param name="element">Null to remove it.</param>
     public void Set(string key, Element<T>? element)
     {
+        _changes++;
         if (element is null && _handle is null) _touched.Remove(key);
         else _touched.Set(key, element, out _);
     }
@@ -109,6 +113,13 @@ internal sealed class Elements<T>(string keys)
     /// <returns>False if the JSON needs the elements themselves.</returns>
     public bool TryWriteHandle(Utf8JsonWriter json)
     {
+        if (_handle is not null && RowScopes.IsEntered && RowScopes.Current is { IsHashing: true } scope)
+        {
+            _changes += Loaded.Count(one => one.Element.Look(scope));
+            json.WriteStringValue($"{Id} {_changes}");
+            return true;
+        }
+
         var isReading = RowScopes.IsStoring && RowScopes.Current is { KeepsChanges: false };
         if (!RowScopes.IsStoring || (isReading && _handle is null)) return false;
         if (Count == 0) Clear();

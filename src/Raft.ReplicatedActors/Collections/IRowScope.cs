@@ -9,6 +9,9 @@ internal interface IRowScope
     /// <summary>Whether changes will be stored.</summary>
     bool KeepsChanges { get; }
 
+    /// <summary>Whether the state is written only to compare it with itself, which neither reads nor stores rows.</summary>
+    bool IsHashing { get; }
+
     /// <summary>Whether a build with other types has written the state.</summary>
     bool HasNewShape { get; }
 
@@ -34,6 +37,9 @@ internal interface IRowScope
 
     /// <summary>Returns a row without a key.</summary>
     ElementRow Encode<T>(T element, object? unknown);
+
+    /// <summary>Returns a hash of an element's stored members; null unless changes of the state are watched.</summary>
+    ulong? HashOf<T>(T element);
 
     /// <summary>Whether an element can't change, and equals its copy.</summary>
     bool IsValue<T>();

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -61,12 +62,13 @@ internal sealed class ActorFactory
     /// </summary>
     public bool RefersToState(ReplicatedActor actor, IServiceProvider? services) => Aliases.Exist(Holders(services), actor);
 
-    /// <summary>Whether one of them has an object that is, or may have been, a part of the state.</summary>
-    public bool MayHoldPartOfState(ReplicatedActor actor, IServiceProvider? services) =>
-        Aliases.MayHaveExisted(Holders(services), actor);
-
     /// <summary>Whether an object has a field or scoped service in which a handler can leave something for the next.</summary>
     public bool CanRemember(IServiceProvider? services) => NotStored.Length > 0 || Holders(services).Length > 0;
+
+    /// <summary>Returns a hash of what an object remembers there; null if that can't be read.</summary>
+    public int? HashMemory(ReplicatedActor actor, IServiceProvider? services) => UserCode.OrDefault<int?>(() => NotStored
+        .Union(Holders(services))
+        .Aggregate(0, (hash, field) => HashCode.Combine(hash, Fingerprint.OfCache(field.GetValue(actor), IsOwn))));
 
     /// <summary>Creates an actor. This runs its constructor, which may throw anything.</summary>
     public ActorInstance Create(IServiceProvider? services)
@@ -107,6 +109,8 @@ internal sealed class ActorFactory
     }
 
     private IEnumerable<ParameterInfo> Parameters => _actor.GetConstructors().SelectMany(one => one.GetParameters());
+
+    private bool IsOwn(Type type) => !type.IsAssignableTo(typeof(ReplicatedActor)) && Fields.AreOfOneProgram(type, _actor);
 
     private FieldInfo[] Holders(IServiceProvider? services) =>
         _holders ??= [.. ActorFields.Holders(_actor, Singletons(services))];
@@ -162,6 +166,12 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
 
     /// <summary>For queries: the state from which its fields may have been filled; null if they don't depend on it.</summary>
     public ReadOnlyMemory<byte>? FilledFrom { get; set; }
+
+    /// <summary>For queries of a mutable state: the hash of what its activation has left in its fields.</summary>
+    public int? Memory { get; set; }
+
+    /// <summary>The hash of its state as long as its commands have not created the actor; otherwise null.</summary>
+    public ulong? NewState { get; set; }
 
     /// <summary>Whether it replaces an object whose command has failed, and continues its fields.</summary>
     public bool IsSuccessor { get; set; }

@@ -38,10 +38,6 @@ internal sealed class StateAliases(Type state)
         return !isWhole || (held.Count > 0 && (Reach([actor.CurrentState], MaxParts, out isWhole).Overlaps(held) || !isWhole));
     }
 
-    /// <summary>Whether one of the fields reaches an object that is or may have been a part of the state.</summary>
-    public bool MayHaveExisted(FieldInfo[] fields, ReplicatedActor actor) =>
-        fields.Length > 0 && _parts.Length > 0 && (Held(fields, actor, out var isWhole).Count > 0 || !isWhole);
-
     /// <summary>Whether a value of this type has no part that can change.</summary>
     public static bool HoldsNothing(Type type) => type.IsPrimitive || type.IsPointer
         || (PlainTypes.IsScalar(type) && type != typeof(byte[]) && type != typeof(Memory<byte>)

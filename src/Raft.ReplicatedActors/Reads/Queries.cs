@@ -15,7 +15,7 @@ namespace Raft.ReplicatedActors.Reads;
 
 /// <summary>
 /// Runs the queries of a node on committed state, beside the commands and each other. They have objects of their own, so one that
-/// changes the state by mistake changes nothing that is stored, nor what a later query sees. Used on the turn.
+/// changes the state by mistake fails without a trace. Used on the turn.
 /// </summary>
 /// <param name="scheduler">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
@@ -142,8 +142,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         /// <summary>Null unless later queries get the same state, and this one may pass it to code that is not known.</summary>
         private MemberSnapshot? _members;
 
-        /// <summary>Whether the state is this query's own copy, and its object can keep parts of that.</summary>
-        private bool _mayCacheCopy;
+        /// <summary>Null unless the state is this query's own copy, and its object can remember something of that.</summary>
+        private ActorInstance? _remembering;
 
         public required IPendingQuery Pending { get; init; }
 
@@ -163,7 +163,11 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
         {
-            IsReusable = _members is not { IsCurrent: false } && !CachesChangedCopy(actor);
+            if (_members is { IsCurrent: false }) throw ChangedByQuery();
+
+            // The query may have changed its copy only for a while, and have cached what it computed then.
+            IsReusable = _remembering is null || !actor.HasUsedState
+                || (_remembering.Memory is { } memory && memory == Kind.Factory.HashMemory(actor, Host.Services));
             if (actor.RequireUnchangedFields is { } check)
             {
                 actor.OnChangedField = _ => IsReusable = false;
@@ -191,7 +195,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
                     actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
             }
 
-            (_mayCacheCopy, actor.HasUsedState) = (instance is { Loaded: null, FilledFrom: not null }, false);
+            (_remembering, actor.HasUsedState) = (instance is { Loaded: null, FilledFrom: not null } ? instance : null, false);
+            if (_remembering is { IsActivated: false }) instance.Memory = Kind.Factory.HashMemory(actor, Host.Services);
             if (instance.Loaded is var (_, shared) && !Handler.Method.UsesOnlyActors)
                 _members = instance.Members ??= new MemberSnapshot(shared);
         }
@@ -200,14 +205,6 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         {
             (Outcome, Kept) = (handled.Outcome, instance);
             Scheduler.Turns.Post(() => queries.OnEnded(this));
-        }
-
-        /// <summary>A copy that can't be written counts as changed.</summary>
-        private bool CachesChangedCopy(ReplicatedActor actor)
-        {
-            if (!_mayCacheCopy || !actor.HasUsedState || !Kind.Factory.MayHoldPartOfState(actor, Host.Services)) return false;
-            if (Before?.Rows is not null) Rows.FindsChanges = true;
-            return !UserCode.OrDefault(() => !this.HasChangedState(actor, Before!.Value));
         }
     }
 }

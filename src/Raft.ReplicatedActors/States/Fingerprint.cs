@@ -22,6 +22,11 @@ internal static class Fingerprint
     /// <param name="isOwn">Whether the fields of a class count, and not only the identity of its objects; null for all.</param>
     public static int Of(object? value, Predicate<Type>? isOwn = null) => Of(value, isOwn, MaxDepth);
 
+    /// <summary>The same for a field that may be filled at its first use.</summary>
+    public static int OfCache(object? value, Predicate<Type> isOwn) => value?.GetType() is { Name: "Lazy`1" } lazy
+        ? Of(lazy.GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(value))
+        : Of(value, isOwn);
+
     private static int Of(object? value, Predicate<Type>? isOwn, int depth)
     {
         if (value is null) return 0;

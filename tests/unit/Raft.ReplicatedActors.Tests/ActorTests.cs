@@ -98,7 +98,8 @@ public class ActorTests : IDisposable
     public async Task A_query_that_changes_the_state_by_mistake_changes_nothing_in_the_log()
     {
         await _bank["ann"].AskAsync(new Deposit(5));
-        await _bank["ann"].AskAsync(new GetBalanceAndBreakIt());
+        var failure = await Record.ExceptionAsync(() => _bank["ann"].AskAsync(new GetBalanceAndBreakIt()));
+        Assert.Equal(_decides, failure is ActorFailedException);
         Assert.Equal(7, await _bank["ann"].AskAsync(new Deposit(2)));
     }
 

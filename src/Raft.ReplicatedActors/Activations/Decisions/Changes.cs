@@ -22,9 +22,11 @@ internal static class Changes
     /// <param name="state">The new state.</param>
     /// <param name="shape">The shape of that state.</param>
     /// <param name="context">The handler's context, which is closed from here on; null if it has none.</param>
+    /// <param name="isNew">Whether the actor does not exist, and the handler has left its state alone.</param>
     /// <exception cref="ActorDefinitionException">The change is too large.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative or too long.</exception>
-    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, NamedShape shape, ActorContext? context)
+    public static ActorChange Of(
+        ActorJob job, ReadOnlyMemory<byte> state, NamedShape shape, ActorContext? context, bool isNew = false)
     {
         var actions = context?.Close();
         var change = Begin(job);
@@ -33,6 +35,8 @@ internal static class Changes
         for (var i = 0; i < actions?.Count; i++) Add(job, change, (WrittenAction)actions[i]);
         if (change.IsDeleted) SubscriptionEnds.MessagesOf(job, change).ToList().ForEach(end => Send(job, change, end));
         if (actions?.Count > 0) change.Events = job.Catalog.Events.Collect(EventsOf(actions));
+        if (isNew && change is { IsDeleted: false, Events: null } && change.Steps.All(step => step.HasCancelReminder))
+            return Begin(job);
         if (change.Events is { } events && job.Host.Group >= job.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);

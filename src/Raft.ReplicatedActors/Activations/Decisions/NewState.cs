@@ -17,8 +17,9 @@ internal static class NewState
 
     public static Handled Of(ActorJob job, ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
+        var isNew = job.HasNewState(actor);
         var (state, shape) = actor.Unreadable is null ? job.SaveState(actor) : (default, Versions(job).Current);
-        var change = Changes.Of(job, state, shape, context);
+        var change = Changes.Of(job, state, shape, context, isNew);
         if (actor.Unreadable is { } why && !change.IsDeleted) throw why;
         return Complete(job, new Handled(Outcomes.Done(result), change, state), actor.CurrentState);
     }

@@ -44,6 +44,10 @@ internal abstract class HandlerJob(
     private RowSession? _rows;
     private ActorInstance? _given;
     private ActorContext? _context;
+    private ReplicatedActor? _actor;
+
+    /// <summary>The state as a query, the command of a new actor, or a deletion has found it.</summary>
+    private StateWatch _found;
     private volatile bool _isActivating;
     private volatile ActorDefinitionException? _droppedCall;
     private bool _hasReportedLate;
@@ -108,6 +112,8 @@ internal abstract class HandlerJob(
     public string Signature => Handler.Signature;
 
     public bool Exists => Before is not null;
+
+    public bool IsDeleting { get; private set; }
 
     public bool WantsTimers { get; set; }
 
@@ -232,8 +238,8 @@ internal abstract class HandlerJob(
         {
             RunningHandler.Current = this;
             var actor = Activate(ref instance);
-            instance!.TakeInherited();
-            handled = Finish(instance, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded()));
+            Begin(instance!);
+            handled = Finish(instance!, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded()));
         }
         catch (Exception e)
         {
@@ -307,6 +313,14 @@ internal abstract class HandlerJob(
 
     public void DiscardRows() => _rows = null;
 
+    public void OnDeleting()
+    {
+        if (!IsDeleting) (_found, IsDeleting) = (StateWatch.Begin(this, _actor!), true);
+    }
+
+    /// <summary>Whether the actor does not exist, and the handler has left its state alone.</summary>
+    public bool HasNewState(ReplicatedActor actor) => Before is null && !IsDeleting && _found.IsUnchanged(this, actor);
+
     public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
 
     public bool HasSubscriber(long id) => Subscribers.Has(this, id);
@@ -324,6 +338,10 @@ internal abstract class HandlerJob(
     /// <summary>Gives an object the state that the handler must see.</summary>
     /// <exception cref="ActorFailedException">This build can't read it.</exception>
     protected virtual void Load(ActorInstance instance, ActorRecord stored) => this.LoadState(instance.Actor, stored);
+
+    protected ActorDefinitionException ChangedByQuery() => new(
+        $"{Kind.Name}.{Signature} is a query, and has changed the state, which would be lost: make it a command, work on a copy, "
+        + "or mark a member that only caches with [JsonIgnore].");
 
     private async Task RunAsync(ActorInstance? instance)
     {
@@ -376,7 +394,7 @@ internal abstract class HandlerJob(
         }
 
         if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
-        instance.TakeInherited();
+        Begin(instance);
         instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
         return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
             .ConfigureAwait(true);
@@ -398,12 +416,24 @@ internal abstract class HandlerJob(
         if (IsQuery && Before is { } before) Load(instance, before);
     }
 
+    /// <summary>The activation is over, and the handler is next. An immutable state is compared by its members instead.</summary>
+    private void Begin(ActorInstance instance)
+    {
+        instance.TakeInherited();
+        if (!IsQuery) return;
+        _found = instance.Loaded is null ? StateWatch.Begin(this, instance.Actor) : StateWatch.OfAssignments(instance.Actor);
+    }
+
     /// <summary>The state is out of the handler's reach before it is written, so that no later change goes unnoticed.</summary>
     private Handled Finish(ActorInstance instance, ReadOnlyMemory<byte> result)
     {
         instance.Actor.Enter(null);
-        var handled = _droppedCall is { } dropped ? throw dropped : Succeed(instance.Actor, TakeContext(), result);
+        if (_droppedCall is { } dropped) throw dropped;
+        if ((IsQuery || IsDeleting) && _found.IsChanged(this, instance.Actor))
+            throw IsQuery ? ChangedByQuery() : ActorContext.ChangedAfterDeletion($"{Kind.Name}.{Signature} changes the state");
+        var handled = Succeed(instance.Actor, TakeContext(), result);
         instance.IsActivated = true;
+        instance.NewState = Before is null && handled.Change?.StateCase == ActorChange.StateOneofCase.None ? _found.Hash : null;
         return handled;
     }
 
@@ -411,17 +441,18 @@ internal abstract class HandlerJob(
     private ReplicatedActor Activate(ref ActorInstance? instance)
     {
         HandlerFailure.ThrowIfUnfit(this);
-        if (Before is null && instance is { Inherited: null })
+        if (Before is null && instance is { Inherited: null } && !KeepsNewState(instance))
         {
             scheduler.End(instance);
             instance = null;
         }
 
         instance ??= Kind.Factory.Create(scheduler.Host.Services);
-        instance.Actor.Enter(this);
+        (_actor = instance.Actor).Enter(this);
         try
         {
             if (Before is { } before) Load(instance, before);
+            else if (instance.NewState is null && !IsImport) Create(instance.Actor);
         }
         catch (ActorFailedException unreadable) when (MayDelete)
         {
@@ -429,6 +460,16 @@ internal abstract class HandlerJob(
         }
 
         return instance.Actor;
+    }
+
+    /// <summary>An actor that only its fields remember keeps its object, unless late work has changed that one's state.</summary>
+    private bool KeepsNewState(ActorInstance instance) =>
+        instance.NewState is { } hash && !IsImport && (_found = StateWatch.Begin(this, instance.Actor)).Hash == hash;
+
+    private void Create(ReplicatedActor actor)
+    {
+        actor.CopyNewState(Catalog.Codec);
+        if (!IsQuery) _found = StateWatch.Begin(this, actor);
     }
 
     private ActorContext? ContextIfNeeded() => Handler.NeedsContext ? Context : null;

@@ -48,11 +48,11 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     /// <summary>Null unless changes are refused; then, whether one was.</summary>
     private bool? _hasRefused;
+    private bool _isWatched;
 
-    /// <summary>Whether a query's changes are written as those of a command, only to find out whether it has made any.</summary>
-    public bool FindsChanges { get; set; }
+    public bool KeepsChanges => job is { IsQuery: false };
 
-    public bool KeepsChanges => FindsChanges || job is { IsQuery: false };
+    public bool IsHashing { get; private set; }
 
     public bool HasNewShape => actor?.Shape != scheduler.Catalog.Shapes.StatesOf(kind).Current.Id;
 
@@ -101,6 +101,17 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         if (KeepsChanges && !(_readers ??= []).ContainsKey(typeof(T))) _readers[typeof(T)] = ReaderOf<T>();
         var value = _heirs?.Write(element, unknown) ?? UnsafeByteOperations.UnsafeWrap(_codec.WriteState(element, unknown));
         return new ElementRow { Value = value, Shape = ShapeOf<T>().Id };
+    }
+
+    public ulong? HashOf<T>(T element) => _isWatched ? _codec.HashOf(element) : null;
+
+    /// <summary>Runs code that hashes the state. From here on, the collections count the changes to their elements.</summary>
+    public ulong? Watch(Func<ulong?> hashState)
+    {
+        _isWatched = IsHashing = true;
+        var hash = hashState();
+        IsHashing = false;
+        return hash;
     }
 
     public bool IsValue<T>() => _codec.GraphOf(typeof(T))!.IsValue;

@@ -1,10 +1,12 @@
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors;
 
 namespace Raft.Simulation.Banking;
 
 internal sealed record JournalState(string Text = "") : Trail
 {
-    /// <summary>Only queries add to it, so it must always be found empty.</summary>
+    /// <summary>Only queries add to it, which they may because it is not stored. It must always be found empty.</summary>
+    [JsonIgnore]
     public List<int> Bookmarks { get; init; } = [];
 }
 

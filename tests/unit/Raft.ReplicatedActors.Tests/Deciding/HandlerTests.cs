@@ -169,7 +169,7 @@ public sealed class HandlerTests : WorkerTests
     [Fact]
     public void Queries_that_are_stuck_time_out_and_hold_up_no_command()
     {
-        var look = new Look(Script(WaitAsync));
+        var look = new Look(Script((_, context) => WaitAsync(new WorkerState(), context)));
         Task<string>[] stuck = [.. Enumerable.Range(0, Queries.MaxAwaiting + 1).Select(_ => Get("ann").AskAsync(look))];
         Assert.Equal((1, 1), (Now(Get("ann").AskAsync(new Add(1))), CountOf("ann")));
 

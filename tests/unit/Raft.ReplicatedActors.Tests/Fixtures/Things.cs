@@ -12,7 +12,12 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 internal sealed class Scripted<TState>(Scripts scripts) : ReplicatedActor<TState>
     where TState : class
 {
-    public string Handle(RunCommand run, ActorContext context) => JsonSerializer.Serialize(scripts(run.Script)(State, context));
+    /// <summary>The assignment creates the actor, whatever the script sets.</summary>
+    public string Handle(RunCommand run, ActorContext context)
+    {
+        var state = State;
+        return JsonSerializer.Serialize(scripts(run.Script)(State = state, context));
+    }
 
     public string Handle(RunQuery run, ActorContext context) => JsonSerializer.Serialize(scripts(run.Script)(State, context));
 }

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Collections;
@@ -12,27 +13,68 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.States;
 
-/// <summary>No query sees what an earlier one has changed, and an immutable state is not read again.</summary>
+/// <summary>A query that changes the state fails without a trace, and an immutable state is not read again.</summary>
 public sealed class QueryIsolationTests
 {
-    private static readonly string[] Kinds = ["sort", "pop", "assign", "reset", "element", "share", "field", "rotate"];
+    private static readonly string[] Kinds = ["sort", "pop", "assign", "reset", "element", "private"];
 
     public static IEnumerable<object[]> Mistakes => Kinds.SelectMany(kind => new object[][] { [kind, true], [kind, false] });
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    public async Task A_query_does_not_see_what_an_earlier_one_has_changed(string mistake, bool isJson)
+    public async Task A_query_that_changes_the_state_fails_and_leaves_no_trace(string mistake, bool isJson)
     {
         using var bank = NewBank<Pile>(isJson);
         var pile = bank.Actors.Get<Pile>("ann");
         await pile.TellAsync(new Create());
         var stored = await pile.AskAsync(new Look("nothing"));
 
-        var changed = await pile.AskAsync(new Look(mistake));
+        await FailsAsync(pile.AskAsync(new Look(mistake)));
 
-        Assert.NotEqual(stored, changed);
         Assert.Equal(stored, await pile.AskAsync(new Look("nothing")));
-        Assert.Equal(changed, await pile.AskAsync(new Look(mistake)));
+    }
+
+    [Theory]
+    [InlineData("assign")]
+    [InlineData("private")]
+    public async Task So_does_one_whose_actor_does_not_exist(string mistake)
+    {
+        using var bank = NewBank<Pile>(isJson: true);
+
+        await FailsAsync(bank.Actors.Get<Pile>("ann").AskAsync(new Look(mistake)));
+    }
+
+    [Fact]
+    public async Task So_does_one_within_a_transaction()
+    {
+        using var bank = NewBank<Pile>(isJson: true);
+
+        await FailsAsync(bank.Actors.Get<Pile>("ann").TellAsync(new Inspect("bob", "private")));
+    }
+
+    [Theory]
+    [InlineData("field")]
+    [InlineData("rotate")]
+    public async Task A_query_does_not_see_what_an_earlier_one_has_changed_in_a_readonly_field(string mistake)
+    {
+        using var bank = NewBank<Pile>(isJson: true);
+        var pile = bank.Actors.Get<Pile>("ann");
+        await pile.TellAsync(new Create());
+        var stored = await pile.AskAsync(new Look("nothing"));
+
+        Assert.NotEqual(stored, await pile.AskAsync(new Look(mistake)));
+
+        Assert.Equal(stored, await pile.AskAsync(new Look("nothing")));
+    }
+
+    [Fact]
+    public async Task Members_that_are_written_differently_each_time_are_no_change()
+    {
+        using var bank = NewBank<Vault>(isJson: true);
+        var vault = bank.Actors.Get<Vault>("ann");
+        await vault.TellAsync(new Create());
+
+        Assert.Equal("secret", await vault.AskAsync(new Look("nothing")));
     }
 
     [Theory]
@@ -45,20 +87,21 @@ public sealed class QueryIsolationTests
         await ledger.TellAsync(new Create());
 
         Assert.Equal("1, new", await ledger.AskAsync(new Look("nothing")));
-        Assert.Equal("1, known", await ledger.AskAsync(new Look("assign")));
+        Assert.Equal("1, known", await ledger.AskAsync(new Look("nothing")));
+        await FailsAsync(ledger.AskAsync(new Look("assign")));
         Assert.Equal("1, new", await ledger.AskAsync(new Look("nothing")));
     }
 
     [Theory]
     [InlineData("state")]
     [InlineData("element")]
-    public async Task A_query_does_not_see_an_init_only_member_that_a_mapper_has_set(string target)
+    public async Task A_query_fails_if_a_mapper_sets_an_init_only_member(string target)
     {
         using var bank = NewBank<Ledger>(isJson: true);
         var ledger = bank.Actors.Get<Ledger>("ann");
         await ledger.TellAsync(new Create());
 
-        Assert.NotEqual("opened", await ledger.AskAsync(new Map(target)));
+        await FailsAsync(ledger.AskAsync(new Map(target)));
 
         Assert.Equal("opened", await ledger.AskAsync(new Map("nothing")));
     }
@@ -126,20 +169,46 @@ public sealed class QueryIsolationTests
 
     [Theory]
     [InlineData("element", 0)]
-    [InlineData("element", 2000)]
-    [InlineData("removed", 0)]
     [InlineData("row", 1)]
     [InlineData("row", 2000)]
-    public async Task A_cache_of_parts_of_the_state_is_kept_unless_its_query_has_changed_them(string mistake, int rows)
+    [InlineData("replace", 2)]
+    [InlineData("add", 0)]
+    [InlineData("add", 2)]
+    [InlineData("clear", 2)]
+    public async Task A_query_that_changes_a_stored_collection_fails(string mistake, int rows)
     {
         using var bank = NewBank<Pricer>(isJson: true);
         var pricer = bank.Actors.Get<Pricer>("ann");
         await pricer.TellAsync(new Fill(rows));
 
-        Assert.Equal("101, new", await pricer.AskAsync(new Look(mistake)));
+        await FailsAsync(pricer.AskAsync(new Look(mistake)));
 
-        Assert.Equal("1, new", await pricer.AskAsync(new Look("nothing")));
-        Assert.Equal("1, known", await pricer.AskAsync(new Look("nothing")));
+        Assert.Equal("1", await pricer.AskAsync(new Look("nothing")));
+    }
+
+    [Theory]
+    [InlineData("field")]
+    [InlineData("lazy")]
+    [InlineData("service")]
+    public async Task What_a_query_has_cached_of_a_change_that_it_has_undone_reaches_no_other_query(string cache)
+    {
+        using var bank = NewBank<Quote>(isJson: true);
+        var quote = bank.Actors.Get<Quote>("ann");
+        await quote.TellAsync(new Create());
+
+        Assert.Equal(10, await quote.AskAsync(new Total(cache, Discount: 90)));
+
+        Assert.Equal(100, await quote.AskAsync(new Total(cache, Discount: 0)));
+    }
+
+    [Fact]
+    public async Task What_the_activation_has_cached_of_a_mutable_state_serves_all_queries()
+    {
+        using var bank = NewBank<Quote>(isJson: true);
+        var quote = bank.Actors.Get<Quote>("ann");
+        await quote.TellAsync(new Create());
+
+        Assert.Equal(await quote.AskAsync(new Look("")), await quote.AskAsync(new Look("")));
     }
 
     [Fact]
@@ -156,9 +225,16 @@ public sealed class QueryIsolationTests
         static bool IsImmutable(object state) => Storage.Default.Codec.IsImmutable(state.GetType(), state);
     }
 
+    private static async Task FailsAsync(Task query) => Assert.Contains(
+        "is a query, and has changed the state",
+        (await Assert.ThrowsAsync<ActorFailedException>(() => query)).Message,
+        StringComparison.Ordinal);
+
     private static Bank NewBank<TActor>(bool isJson)
-        where TActor : ReplicatedActor =>
-        new(actors => actors.Add<TActor>().Codec = isJson ? actors.Codec : new OwnCodec(), decides: true);
+        where TActor : ReplicatedActor => new(
+            actors => actors.Add<TActor>().PlaceBy<TActor>(_ => "all").Codec = isJson ? actors.Codec : new OwnCodec(),
+            decides: true,
+            services: new ServiceCollection().AddScoped<Memo>());
 
     public sealed record Create : ICommand;
 
@@ -171,7 +247,14 @@ public sealed class QueryIsolationTests
         public int Count { get; set; }
     }
 
-    public sealed record PileState(List<int> Items, ImmutableList<Tally> Tallies);
+    public sealed record Inspect(string Other, string Mistake) : ICommand;
+
+    public sealed record PileState(List<int> Items, ImmutableList<Tally> Tallies)
+    {
+        public int Tickets { get; private set; }
+
+        public void TakeTicket() => Tickets++;
+    }
 
     public sealed class Pile : ReplicatedActor<PileState>
     {
@@ -179,6 +262,9 @@ public sealed class QueryIsolationTests
         private readonly Queue<int> _turns = new([1, 2]);
 
         public void Handle(Create create) => State = new([3, 1, 2], [new Tally(), new Tally()]);
+
+        [Transaction]
+        public async Task Handle(Inspect inspect) => await Context.Get<Pile>(inspect.Other).AskAsync(new Look(inspect.Mistake));
 
         public string Handle(Look look)
         {
@@ -189,13 +275,13 @@ public sealed class QueryIsolationTests
                 "assign" => () => State = State with { Items = [7] },
                 "reset" => () => State = null!,
                 "element" => () => State.Tallies[0].Count++,
-                "share" => () => State = State with { Tallies = [State.Tallies[0], State.Tallies[0]] },
+                "private" => State.TakeTicket,
                 "field" => () => _seen.Add(1),
                 "rotate" => () => _turns.Enqueue(_turns.Dequeue()),
                 _ => null,
             };
             mistake?.Invoke();
-            return $"{JsonSerializer.Serialize(State)} {State.Tallies.Distinct().Count()} {_seen.Count} {_turns.Peek()}";
+            return $"{JsonSerializer.Serialize(State)} {_seen.Count} {_turns.Peek()}";
         }
 
         protected override PileState NewState() => new([], []);
@@ -273,9 +359,6 @@ public sealed class QueryIsolationTests
 
     public sealed class Pricer : ReplicatedActor<PricerState>
     {
-        [NotStored]
-        private Tally[]? _sorted;
-
         public void Handle(Fill fill)
         {
             State.Prices.Add(new Tally { Count = 1 });
@@ -284,13 +367,78 @@ public sealed class QueryIsolationTests
 
         public string Handle(Look look)
         {
-            var age = _sorted is null ? "new" : "known";
-            _sorted ??= [.. State.Prices.Concat(State.Sales).OrderBy(one => one.Count)];
-            if (look.Mistake is "element" or "removed") State.Prices[0].Count += 100;
-            if (look.Mistake == "removed") State.Prices.Clear();
-            if (look.Mistake == "row") State.Sales[0].Count += 100;
-            return $"{_sorted.Sum(one => one.Count)}, {age}";
+            if (look.Mistake == "element") State.Prices[0].Count += 100;
+            if (look.Mistake == "row") State.Sales[^1].Count += 100;
+            if (look.Mistake == "replace") State.Sales[0] = new Tally { Count = 100 };
+            if (look.Mistake == "add") State.Returns.Add(1);
+            if (look.Mistake == "clear") State.Sales.Clear();
+            return $"{State.Prices.Concat(State.Sales).Sum(one => one.Count)}";
         }
+    }
+
+    public sealed record Total(string Cache, int Discount) : IQuery<int>;
+
+    public sealed class Memo
+    {
+        public int? Total { get; set; }
+    }
+
+    public sealed class Quote : ReplicatedActor<Tally>
+    {
+        private readonly Memo _memo;
+        private readonly Lazy<int> _lazy;
+
+        [NotStored]
+        private int? _total;
+
+        [NotStored]
+        private List<string> _activation = [];
+
+        public Quote(Memo memo) => (_memo, _lazy) = (memo, new Lazy<int>(() => State.Count));
+
+        public void Handle(Create create) => State.Count = 100;
+
+        public string Handle(Look look) => $"{State.Count} {_activation[0]}";
+
+        public int Handle(Total total)
+        {
+            State.Count -= total.Discount;
+            var answer = total.Cache switch
+            {
+                "field" => _total ??= State.Count,
+                "lazy" => _lazy.Value,
+                _ => _memo.Total ??= State.Count,
+            };
+            State.Count += total.Discount;
+            return answer;
+        }
+
+        protected override async Task OnActivateAsync(CancellationToken cancellationToken) =>
+            _activation = [$"{State.Count} {Guid.NewGuid()}"];
+    }
+
+    public sealed class VaultState
+    {
+        [JsonConverter(typeof(SaltingConverter))]
+        public string Text { get; set; } = "";
+
+        public string Nonce => $"{Text.Length} {Guid.NewGuid()}";
+    }
+
+    public sealed class Vault : ReplicatedActor<VaultState>
+    {
+        public void Handle(Create create) => State.Text = "secret";
+
+        public string Handle(Look look) => State.Text;
+    }
+
+    public sealed class SaltingConverter : JsonConverter<string>
+    {
+        public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.GetString()![32..];
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+            writer.WriteStringValue($"{Guid.NewGuid():N}{value}");
     }
 
     public record Holder<T>(T? Value = default);

@@ -65,7 +65,7 @@ public sealed class Alarm : ReplicatedActor<AlarmState>
             case "refuse": throw new ActorRefusedException("Not now.");
             case "count": _counted++; return;
             case "last": context.CancelReminder("bell"); break;
-            case "delete": context.Delete(); break;
+            case "delete": context.Delete(); return;
         }
 
         State = State with { Rung = [.. State.Rung, $"{ring.Sound} {(context.UtcNow - Alarms.Start).TotalSeconds}"] };

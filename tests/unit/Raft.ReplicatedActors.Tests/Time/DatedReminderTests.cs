@@ -197,7 +197,7 @@ public sealed class DatedReminderTests : IDisposable
     [Fact]
     public async Task A_reminder_counts_for_the_quota_until_it_ends()
     {
-        await _bank.TellAsync(new Silence("bell"));
+        await _bank.TellAsync(new Hush());
         var before = _bank.Machine.StateBytes;
 
         await _bank.TellAsync(new RingAt("bell", Start + Ten, new string('x', 1000)));
