@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;

@@ -16,7 +16,8 @@ internal sealed class OrderCopy(long highest) : IProjection<OrderState>
 
     public bool HasRejected { get; private set; }
 
-    public async Task ApplyAsync(IReadOnlyList<StateChange<OrderState>> changes, long version, CancellationToken cancellationToken)
+    public async Task ApplyAsync(
+        IReadOnlyList<StateChange<OrderState>> changes, long version, CancellationToken cancellationToken)
     {
         HasRejected |= changes.Any(change => change.Name == Rejects);
         if (HasRejected) throw new IOException("The copy is down.");
