@@ -2,8 +2,8 @@
 #
 #   docker-compose up --build
 #
-# Then http://localhost:8000 shows the cluster. Keys, values and changes are at https://localhost:8000: open the login link that
-# the gateway prints, or a new one from `docker-compose exec -T gateway raft token link`. For the API,
+# Then http://localhost:8000 shows the cluster. Keys, values and changes are at https://localhost:8000: open the login link from
+# `docker-compose exec -T gateway raft token link`. For the API,
 # `docker-compose exec -T node raft token create --role admin` prints a token.
 # `docker-compose up -d --scale node=5` makes it a cluster of five.
 # For docker-compose 1.29 as well as for docker compose.
@@ -62,7 +62,8 @@ services:
       # For the addresses that the gateway prints.
       RAFT_HTTP_PUBLISHED: ${RAFT_PORT:-8000}
     volumes: ["gateway-certs:/certs:ro"]
-    ports: ["${RAFT_PORT:-8000}:8080"]
+    # RAFT_BIND=0.0.0.0 lets other machines reach the port.
+    ports: ["${RAFT_BIND:-127.0.0.1}:${RAFT_PORT:-8000}:8080"]
     # Here, healthy means that the cluster is serving.
     healthcheck:
       test: ["CMD", "health", "/health/ready"]

@@ -16,7 +16,7 @@ if (builder.Configuration["room"] is { } room)
 var self = nodes.FirstOrDefault(node => node.Id == builder.Configuration["node"]);
 if (self is null)
 {
-    Console.WriteLine($"The dashboard is at {nodes[0].Http}/raft. Press Ctrl-C to stop all nodes; their data is kept.");
+    Console.WriteLine("Each node prints a link to its dashboard. Press Ctrl-C to stop all nodes; their data is kept.");
     return await Instances.RunAsync(nodes, args);
 }
 

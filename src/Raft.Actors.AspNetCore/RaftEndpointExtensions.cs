@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -24,13 +25,12 @@ public static class RaftEndpointExtensions
     /// middleware: they answer failures with problem details (RFC 9457) and reject requests from other sites' web pages.
     /// </summary>
     /// <remarks>
-    /// By default the endpoints change nothing, but everyone who reaches them can read addresses and, with a key-value store,
-    /// keys, unless <see cref="RaftEndpointOptions.Token"/> or <see cref="RaftEndpointOptions.LoopbackOnly"/> is set.
+    /// By default the endpoints change nothing, and the API needs the <see cref="RaftEndpointOptions.Token"/>.
     /// <c>AddRaftGroups</c> provides the group, which is monitored from the start of the application.
     /// </remarks>
     /// <example>
     /// <code>
-    /// app.MapRaft("/raft", options =&gt; options.AllowChanges = true).RequireAuthorization("operators");
+    /// app.MapRaft("/raft", options =&gt; options.RequireTokens = false).RequireAuthorization("operators");
     /// </code>
     /// </example>
     /// <param name="endpoints">The application.</param>
@@ -40,12 +40,13 @@ public static class RaftEndpointExtensions
     /// <exception cref="InvalidOperationException">
     /// <c>AddRaftGroups</c> was not called, or <c>AddReplicatedActors</c> if the options name actors.
     /// </exception>
-    /// <exception cref="RaftConfigurationException">An option needs another one.</exception>
+    /// <exception cref="RaftConfigurationException">The options contradict each other, or no token can be created.</exception>
     public static IEndpointConventionBuilder MapRaft(
         this IEndpointRouteBuilder endpoints, string pattern = "/raft", Action<RaftEndpointOptions>? configure = null)
     {
         var options = new RaftEndpointOptions();
         configure?.Invoke(options);
+        options.Check();
         var services = endpoints.ServiceProvider;
         var known = services.GetService<IServiceProviderIsService>();
         if (known?.IsService(options.AllGroups ? typeof(RaftGroups) : typeof(IRaftGroup)) == false)
@@ -59,8 +60,6 @@ public static class RaftEndpointExtensions
             .Around(new OriginGuard([.. options.Hosts], $"list the name in {options.Names.Hosts}").InvokeAsync)
             .WithKnownProblems();
         var api = group.MapGroup(DashboardPage.StandardApi);
-        options.Logins?.Map(group.MapGroup(DashboardPage.StandardApi), api);
-        if (options.LoopbackOnly) OperatorAccess.RequireLoopback(api);
         var routes = new RaftRoutes
         {
             Group = () => Find<IRaftGroup>(services, NameOf(services, options)),
@@ -72,22 +71,19 @@ public static class RaftEndpointExtensions
             AllowChanges = options.AllowChanges,
             MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
         };
-        if (options.IssueTokens) IssueTokens(api, services, options, routes.Choice);
-        else if (options.Token is { } token) OperatorAccess.RequireToken(api, token);
+        if (options.RequireTokens) RequireTokens(api, group.MapGroup(DashboardPage.StandardApi), options, routes.Choice);
         routes.Map(api);
-        if (options.Diagnostics)
-            new OperatorRoutes(routes.Choice, options.Names, routes.Actors) { OfHost = options.Findings }
-                .Map(routes.OfAnyGroup(api));
+        if (options.Diagnostics) new OperatorRoutes(routes.Choice, options.Names, routes.Actors).Map(routes.OfAnyGroup(api));
         if (options.AllowChanges)
-            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption) { Authorize = TokenGuard.AuthorizeReceipt }
-                .Map(routes.OfAnyGroup(api));
+            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(routes.OfAnyGroup(api));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;
     }
 
     /// <summary>
     /// Maps <c>PATTERN/live</c> and <c>PATTERN/ready</c>: the health checks with the tags <c>liveness</c> and <c>ready</c>,
-    /// including those of <c>WithRaft</c>. They answer 200, or 503 with problem details that list the reasons.
+    /// including those of <c>WithRaft</c>. They answer 200 or 503. Only a request with the
+    /// <see cref="RaftEndpointOptions.Token"/> of a <see cref="MapRaft"/> gets the reasons, which can quote the application.
     /// </summary>
     /// <param name="endpoints">The application, with the services of <c>AddHealthChecks</c>.</param>
     /// <param name="pattern">The path before <c>/live</c> and <c>/ready</c>.</param>
@@ -95,27 +91,44 @@ public static class RaftEndpointExtensions
     public static IEndpointConventionBuilder MapRaftHealthChecks(this IEndpointRouteBuilder endpoints, string pattern = "/health")
     {
         var group = endpoints.MapGroup(pattern);
-        HealthRoutes.Map(group);
+        HealthRoutes.Map(group, context => ValueTask.FromResult(OperatorAccess.IsOfOperator(context)));
         return group;
     }
 
-    private static void IssueTokens(
-        RouteGroupBuilder api, IServiceProvider services, RaftEndpointOptions options, GroupChoice choice)
+    private static void RequireTokens(
+        RouteGroupBuilder api, IEndpointRouteBuilder open, RaftEndpointOptions options, GroupChoice choice)
     {
-        if (options is not { IsKeyValueStore: true, Token: { } root })
-            throw new RaftConfigurationException("IssueTokens needs IsKeyValueStore, and a Token with which to create others.");
+        var services = open.ServiceProvider;
+        var token = options.Token ?? OperatorToken.Of(services);
+        var operators = new OperatorAccess(token);
+        api.WithMetadata(operators);
+        if (!options.IssueTokens) operators.Guard(api);
+        var logins = options.IssueTokens
+            ? IssueTokens(api, options, choice, token, operators.Logins)
+            : new LoginRoutes(operators.Logins, secret => new(operators.OwnerOf(secret)), audit: null, DashboardOf);
+        if (!options.Dashboard) return;
+        logins.Map(api, open);
+        LoginConsole.PrintAtStart(services, operators, token);
+    }
+
+    /// <returns>The routes of login links that stand for these tokens.</returns>
+    private static LoginRoutes IssueTokens(
+        RouteGroupBuilder api, RaftEndpointOptions options, GroupChoice choice, string root, Logins logins)
+    {
+        var services = ((IEndpointRouteBuilder)api).ServiceProvider;
         var access = new AccessClient(Client, isOfService: true);
-        var tokens = new TokenCache(access, () => root, TimeProvider.System);
+        var tokens = new TokenCache(access, () => root, TimeProvider.System) { HashOfSecret = logins.TokenHashOf };
         var audit = new AuditTrail(access, services.GetRequiredService<ILoggerFactory>());
         var guard = new TokenGuard(tokens, audit, RequireOwnGroup, auditsWrites: false);
         api.AddEndpointFilter(async (context, next) =>
         {
             var http = context.HttpContext;
             var inApi = ((RouteEndpoint)http.GetEndpoint()!).RoutePattern.RawText!.Split($"{DashboardPage.StandardApi}/")[^1];
-            await guard.AuthorizeAsync(http, inApi, Roles.Needed(http.Request.Method, inApi)).ConfigureAwait(false);
+            await guard.AuthorizeAsync(http, inApi, Roles.Needed(http.Request, inApi)).ConfigureAwait(false);
             return await next(context).ConfigureAwait(false);
         });
         new AccessRoutes(access, tokens, TimeProvider.System).Map(api, options.AllowChanges);
+        return new LoginRoutes(logins, secret => tokens.FindAsync(secret, mayBeStale: true), audit, DashboardOf);
 
         void RequireOwnGroup(HttpContext http, Caller? caller)
         {
@@ -136,6 +149,9 @@ public static class RaftEndpointExtensions
             }
         }
     }
+
+    private static string DashboardOf(HttpRequest request) =>
+        LoginRoutes.DashboardAbove(UriHelper.BuildAbsolute(request.Scheme, request.Host, request.PathBase, request.Path));
 
     private static INodeKeys? KeysOf(IRaftGroup group) => (group as RaftGroup)?.Settings.Keys;
 

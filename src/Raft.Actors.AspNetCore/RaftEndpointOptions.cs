@@ -16,7 +16,7 @@ public sealed class RaftEndpointOptions
     /// <summary>
     /// Whether the endpoints serve all groups of the service, also those that are created at run time. <c>?group=</c> then
     /// selects one instead of <see cref="Group"/> or the first one, a backup and the doctor cover all, and the placement is
-    /// shown. Off by default, because everyone who reaches the endpoints could read the logs of all groups.
+    /// shown. Off by default, because whoever may use the API could read the logs of all groups.
     /// </summary>
     public bool AllGroups { get; set; }
 
@@ -35,21 +35,26 @@ public sealed class RaftEndpointOptions
     /// <summary>
     /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drains,
     /// drops of effects, resending and discarding of failed messages, writes of keys, leases and locks; also backups and
-    /// receipts. Off by default, because everyone who reaches the endpoints could use them. Require authorization before you
-    /// turn it on.
+    /// receipts. Off by default.
     /// </summary>
     public bool AllowChanges { get; set; }
 
     /// <summary>
-    /// A secret that every request to the API must have as its bearer token; null, the default, for none. The dashboard asks for
-    /// it, and <c>raft</c> sends <c>RAFT_TOKEN</c>. On a network, serve the endpoints over HTTPS. For users and roles, call
-    /// <c>RequireAuthorization</c> instead.
+    /// Whether every request to the API needs a token, wherever it comes from. On by default. Turn it off only if the
+    /// application protects the endpoints itself, for example with <c>RequireAuthorization</c>.
+    /// </summary>
+    public bool RequireTokens { get; set; } = true;
+
+    /// <summary>
+    /// The operators' bearer token. The dashboard asks for it, and <c>raft</c> reads it from <c>RAFT_TOKEN</c> or
+    /// <c>RAFT_TOKEN_FILE</c>. Null, the default, takes that of <c>UseRaft</c>, or else creates one in
+    /// <c>data/operator/token</c> below the content root. On a network, serve the endpoints over HTTPS.
     /// </summary>
     /// <exception cref="RaftConfigurationException">The value is short, or has spaces or other than ASCII characters.</exception>
     public string? Token
     {
         get;
-        set => field = value is null || (value.Length is >= 24 and <= 1024 && value.All(c => c is > ' ' and <= '~'))
+        set => field = value is null || OperatorToken.IsUsable(value)
             ? value
             : throw new RaftConfigurationException(
                 "The token of the operators needs 24 to 1024 ASCII characters without spaces: use openssl rand -hex 32.");
@@ -57,16 +62,10 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether the API also accepts the tokens of <c>raft token create</c>, which have roles and can be limited to prefixes, and
-    /// keeps an audit trail. Off by default. It needs <see cref="IsKeyValueStore"/>, because that store holds both, and
-    /// <see cref="Token"/>, which becomes the root token. Only administrators reach other groups.
+    /// keeps an audit trail. Off by default. It needs <see cref="IsKeyValueStore"/>, because that store holds both.
+    /// <see cref="Token"/> becomes the root token. Only administrators reach other groups.
     /// </summary>
     public bool IssueTokens { get; set; }
-
-    /// <summary>
-    /// Whether the API answers only requests from this machine; others get 403. Off by default. It recognises a proxy on this
-    /// machine only by signs such as <c>X-Forwarded-For</c> or HTTP/1.0, so behind one, set <see cref="Token"/> instead.
-    /// </summary>
-    public bool LoopbackOnly { get; set; }
 
     /// <summary>
     /// Whether the group's state machine is a <see cref="StateMachines.KeyValue.KeyValueStore"/>. If so, its keys are mapped at
@@ -94,7 +93,7 @@ public sealed class RaftEndpointOptions
     /// The replicated actors to show: the name that was passed to <c>WithReplicatedActors</c>. Their kinds, states and last
     /// commands are then mapped at <c>/api/kinds</c> and shown on the dashboard, whichever of their groups it belongs to. So are
     /// their failed messages, at <c>/api/messages</c> and in the doctor's findings. Null, the default, shows none, because
-    /// everyone who reaches the endpoints could read the states and the messages.
+    /// whoever may use the API could read the states and the messages.
     /// </summary>
     public string? Actors { get; set; }
 
@@ -108,9 +107,12 @@ public sealed class RaftEndpointOptions
     /// <summary>What messages call the settings.</summary>
     internal SettingNames Names { get; set; } = SettingNames.OfService;
 
-    /// <summary>What the doctor says about the host, besides its own findings.</summary>
-    internal IReadOnlyList<Finding> Findings { get; set; } = [];
-
-    /// <summary>The login links that stand for <see cref="Token"/>; null for none.</summary>
-    internal ServiceLogins? Logins { get; set; }
+    /// <exception cref="RaftConfigurationException">The options contradict each other.</exception>
+    internal void Check()
+    {
+        if (!RequireTokens && (Token is not null || IssueTokens))
+            throw new RaftConfigurationException("RequireTokens is off, but Token or IssueTokens is set; remove one.");
+        if (IssueTokens && !IsKeyValueStore)
+            throw new RaftConfigurationException("IssueTokens needs IsKeyValueStore, because that store keeps the tokens.");
+    }
 }

@@ -9,7 +9,4 @@ internal static partial class HostingLog
 
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     public static partial void Doubtful(this ILogger log, string warning);
-
-    [LoggerMessage(2, LogLevel.Information, "Log in to the dashboard within ten minutes: {Link} The token is in {File}")]
-    public static partial void LoginLink(this ILogger log, string link, string file);
 }

@@ -105,9 +105,8 @@ public sealed class RaftBuilder
     /// <exception cref="RaftConfigurationException">A setting needs what the program does not host.</exception>
     internal void Require(ServiceSettings settings)
     {
-        if (settings.Api.IssueTokens && (Store is null || !settings.Api.HasToken))
-            throw new RaftConfigurationException(
-                "Raft:Api:IssueTokens needs AddLocks, whose store keeps the tokens, and a Raft:Api:Token that creates them.");
+        if (settings.Api.IssueTokens && Store is null)
+            throw new RaftConfigurationException("Raft:Api:IssueTokens needs AddLocks, whose store keeps the tokens.");
     }
 
     /// <exception cref="RaftConfigurationException">There is nothing to host.</exception>

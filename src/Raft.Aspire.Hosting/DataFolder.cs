@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Aspire.Hosting;
 
 namespace Raft.Aspire.Hosting;
@@ -20,5 +21,15 @@ internal static class DataFolder
             throw new DistributedApplicationException(
                 $"{cluster.DataFolder} holds a cluster of {recorded}, not {wanted}. Use WithReplicas({recorded}), or start an "
                 + "empty cluster in another folder with WithDataFolder.");
+        if (!File.Exists(cluster.TokenFile)) CreateToken(cluster.TokenFile);
+    }
+
+    /// <summary>Writes a token in the format of <c>raft</c>. A node would create it too late for the connection string.</summary>
+    private static void CreateToken(string file)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        using var writer = new StreamWriter(file, options);
+        writer.WriteLine($"raft_{RandomNumberGenerator.GetHexString(64, lowercase: true)}");
     }
 }

@@ -3,7 +3,7 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Raft.Aspire.Hosting;
 
-/// <summary>One process of <c>raft node</c>. It listens on loopback, where it needs neither certificates nor tokens.</summary>
+/// <summary>One process of <c>raft node</c>. It listens on loopback, where it needs no certificates.</summary>
 internal sealed class NodeResource(string cluster, string id, string workingDirectory)
     : ExecutableResource($"{cluster}-{id}", "raft", workingDirectory)
 {
@@ -33,8 +33,9 @@ internal sealed class NodeResource(string cluster, string id, string workingDire
             .WithEnvironment("RAFT_NODE_ID", id)
             .WithEnvironment("RAFT_HTTP", $"localhost:{resource.Http.Property(EndpointProperty.Port)}")
             .WithEnvironment("RAFT_DATA", () => Path.Combine(cluster.DataFolder, id))
+            .WithEnvironment("RAFT_ROOT_TOKEN_FILE", () => cluster.TokenFile)
             .WithEnvironment(context => context.EnvironmentVariables["RAFT_MEMBERS"] = cluster.Members)
-            .WithUrlForEndpoint(HttpName, url => url.DisplayText = "Dashboard")
+            .WithUrlForEndpoint(HttpName, url => (url.DisplayText, url.Url) = ("Dashboard", $"{url.Url}/#token={cluster.Token}"))
             .WithUrlForEndpoint(HttpName, _ => new ResourceUrlAnnotation { Url = "/docs", DisplayText = "API" })
             .WithUrlForEndpoint(PeersName, url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithHttpHealthCheck("/health/ready", endpointName: HttpName)

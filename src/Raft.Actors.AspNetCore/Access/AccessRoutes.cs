@@ -85,6 +85,9 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             + "{\"name\":\"shop\",\"role\":\"write\",\"expiresIn\":\"30d\",\"prefixes\":[\"shop/\"]}.");
         var secret = TokenSecret.New();
         var token = TokenOf(wanted, secret);
+        var now = await access.QueryAsync(new AccessQuery { Tokens = true }, ReadConsistency.Linearizable, cancellationToken)
+            .ConfigureAwait(false);
+        token.CreatedAfter = now.AppliedIndex.Value;
         var outcome = await access.WriteAsync(new AccessCommand { CreateToken = token }, cancellationToken).ConfigureAwait(false);
         request.HttpContext.Response.Headers.CacheControl = "no-store";
         var owner = Caller.Of(token);

@@ -15,6 +15,7 @@ internal static class LimitedRoutes
         "GET holders/{**name}", "PUT holders/{**name}",
     ];
 
-    /// <inheritdoc cref="Roles.Needed"/>
+    /// <param name="method">The method of the request.</param>
+    /// <param name="inApi">The route's pattern below the API's prefix.</param>
     public static bool Include(string method, string? inApi) => Operations.Contains($"{method} {inApi}");
 }

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
@@ -9,7 +10,7 @@ internal enum Role
     /// <summary>No token is needed.</summary>
     None = 0,
 
-    /// <summary>Reads keys, the log, the status and the metrics.</summary>
+    /// <summary>Reads keys, the log without its values, the status and the metrics.</summary>
     Read = 1,
 
     /// <summary>Writes and deletes keys.</summary>
@@ -31,9 +32,13 @@ internal sealed record Caller(string Name, Role Role, DateTimeOffset? ExpiresAt 
     /// <summary>The keys to which the token is limited; null if it is not.</summary>
     public KeyScope? Scope { get; init; }
 
+    /// <summary>An index that the log had reached when the token was created; 0 if that is unknown.</summary>
+    public LogIndex CreatedAfter { get; init; }
+
     public static Caller Of(Token token) => new(token.Name, (Role)token.Role, ExpiryOf(token))
     {
         Scope = token.Prefixes.Count == 0 && token.LimitedHash.IsEmpty ? null : new KeyScope(token.Prefixes),
+        CreatedAfter = new LogIndex(Math.Clamp(token.CreatedAfter, 0, LogIndex.Limit.Value)),
     };
 
     /// <summary>Any client of the group can propose a token. A time that no calendar has must not lock others out.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Raft.Actors.AspNetCore.Http;
 
 namespace Raft.Actors.AspNetCore.Access;
 
@@ -22,19 +23,21 @@ internal static class Roles
 
     public static string NameOf(Role role) => role.ToString().ToLowerInvariant();
 
-    /// <param name="method">The method of the request.</param>
+    /// <param name="request">The request.</param>
     /// <param name="inApi">The route's pattern below the API's prefix, not the request's path, which has many spellings.</param>
-    public static Role Needed(string method, string? inApi)
+    public static Role Needed(HttpRequest request, string? inApi)
     {
-        if (!HttpMethods.IsGet(method))
+        if (!HttpMethods.IsGet(request.Method))
             return inApi is Key or "kv" or Transaction or "leases" or Lease or KeepAlive or Lock or Holder
                 ? Role.Write
                 : Role.Admin;
         return inApi switch
         {
+            // The log, like a receipt, has values that were overwritten or deleted.
+            "log" when QueryParameters.Flag(request, "values") => Role.Admin,
             Key or "kv" or "changes" or "status" or "cluster" or "members" or "log" or "events" => Role.Read,
             "leases" or Lease or "locks" or Lock or Holder => Role.Read,
-            "whoami" or "receipts/{index}" or "dev/faults" or "dev/motion" => Role.Read,
+            "whoami" or "dev/faults" or "dev/motion" => Role.Read,
             _ => Role.Admin,
         };
     }

@@ -5,8 +5,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Access;
 
@@ -37,6 +35,7 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
         context.Features.Set(caller);
         if (caller.Scope is { } scope) context.Features.Set(scope);
         if (!IsStream(context)) return;
+        if (caller.Role < Role.Admin) context.Features.Set(new OldestWatch(caller.CreatedAfter));
         var ended = new TaskCompletionSource();
         var watching = WatchAsync(context, secret, ended.Task);
 
@@ -46,14 +45,6 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
             ended.SetResult();
             return watching;
         });
-    }
-
-    /// <summary>The receipt of another entry could show a token or an audit record.</summary>
-    public static void AuthorizeReceipt(HttpContext context, LogEntry entry)
-    {
-        if (context.Features.Get<Caller>() is { Role: < Role.Admin } && !KeyValueDescription.IsWrite(entry.Command))
-            throw new RequestProblemException(
-                StatusCodes.Status403Forbidden, "Forbidden", $"Entry {entry.Index} writes no key, so it needs the role admin.");
     }
 
     public static RequestProblemException Forbidden(Caller caller, string why) =>

@@ -12,7 +12,7 @@ internal static class HealthDocument
     {
         Answer = "The node is running or starting. For a gateway: Akka.Remote is running.",
         Example = new HealthAnswer("live"),
-        Problems = new Dictionary<int, string> { [503] = "The node has halted, or its process is dead. `detail` says why." },
+        Problems = new Dictionary<int, string> { [503] = "The node has halted or is dead. With a token, `detail` says why." },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
             [503] = new("Not live", "n1 is unavailable: the journal of raft-default-n1 is damaged at sequence number 7."),
@@ -22,9 +22,9 @@ internal static class HealthDocument
     public static RouteDocument Ready => new("getReadiness", Tag, "Check whether the node is ready to serve requests")
     {
         Answer = "The process has caught up since its start, its disk takes writes, and at least one of its groups has a leader. "
-            + "`detail` names the groups that do not serve. For a gateway: the group has a leader that responds.",
+            + "With a token, `detail` names the groups that do not serve. For a gateway: the group has a leader that responds.",
         Example = new HealthAnswer("ready"),
-        Problems = new Dictionary<int, string> { [503] = "The node is not ready. `detail` lists every reason." },
+        Problems = new Dictionary<int, string> { [503] = "The node is not ready. With a token, `detail` lists every reason." },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
             [503] = new(

@@ -18,40 +18,43 @@ internal static class HealthRoutes
     public const string ReadyTag = "ready";
 
     /// <summary>Maps both endpoints.</summary>
-    public static void Map(IEndpointRouteBuilder routes)
+    /// <param name="routes">The route group at their prefix.</param>
+    /// <param name="seesReasons">Whether a request gets the reasons, which can quote exceptions, names and keys.</param>
+    public static void Map(IEndpointRouteBuilder routes, Func<HttpContext, ValueTask<bool>> seesReasons)
     {
-        Map(routes, "live", LiveTag, HealthDocument.Live);
-        Map(routes, "ready", ReadyTag, HealthDocument.Ready);
+        Map(routes, "live", LiveTag, HealthDocument.Live, seesReasons);
+        Map(routes, "ready", ReadyTag, HealthDocument.Ready, seesReasons);
     }
 
     /// <summary>
     /// An OpenAPI document contains only endpoints with HTTP methods and a <see cref="System.Reflection.MethodInfo"/>.
     /// </summary>
-    private static void Map(IEndpointRouteBuilder routes, string good, string tag, RouteDocument document) => routes
+    private static void Map(
+        IEndpointRouteBuilder routes, string good, string tag, RouteDocument document,
+        Func<HttpContext, ValueTask<bool>> seesReasons) => routes
         .MapHealthChecks($"/{good}", new HealthCheckOptions
         {
             Predicate = check => check.Tags.Contains(tag),
-            ResponseWriter = (context, report) => WriteAsync(context, report, good),
+            ResponseWriter = (context, report) => WriteAsync(context, report, good, seesReasons),
         })
         .WithMetadata(
             new HttpMethodMetadata([HttpMethods.Get]), typeof(RequestDelegate).GetMethod(nameof(RequestDelegate.Invoke))!)
         .Answers(StatusCodes.Status200OK, typeof(HealthAnswer), "application/json")
         .Documented(document);
 
-    /// <summary>
-    /// Writes <c>{"status":"ready"}</c>, with a detail if the process can't do everything, or the problem that has every reason
-    /// why not.
-    /// </summary>
-    /// <param name="context">The request.</param>
-    /// <param name="report">The results.</param>
-    /// <param name="good">The status of a healthy process, such as <c>ready</c>.</param>
-    private static Task WriteAsync(HttpContext context, HealthReport report, string good) => report.Status switch
+    /// <summary>Writes <c>{"status":"ready"}</c>, with the reasons if the process can't do everything, or a problem.</summary>
+    private static async Task WriteAsync(
+        HttpContext context, HealthReport report, string good, Func<HttpContext, ValueTask<bool>> seesReasons)
     {
-        HealthStatus.Healthy => RaftJson.Answer(new HealthAnswer(good)).ExecuteAsync(context),
-        HealthStatus.Degraded => RaftJson.Answer(new HealthAnswer(good, Reasons(report))).ExecuteAsync(context),
-        _ => KnownProblems.WriteAsync(
-            context, KnownProblems.Problem(StatusCodes.Status503ServiceUnavailable, $"Not {good}", Reasons(report))),
-    };
+        var reasons = report.Status != HealthStatus.Healthy && await seesReasons(context).ConfigureAwait(false)
+            ? Reasons(report)
+            : null;
+        var problem = KnownProblems.Problem(
+            StatusCodes.Status503ServiceUnavailable, $"Not {good}", reasons ?? "Only a request with a token gets the reasons.");
+        await (report.Status == HealthStatus.Unhealthy
+            ? KnownProblems.WriteAsync(context, problem)
+            : RaftJson.Answer(new HealthAnswer(good, reasons)).ExecuteAsync(context)).ConfigureAwait(false);
+    }
 
     /// <summary>The descriptions of the checks with the worst result.</summary>
     private static string Reasons(HealthReport report)

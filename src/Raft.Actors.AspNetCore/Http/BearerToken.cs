@@ -23,7 +23,9 @@ internal static class BearerToken
             StatusCodes.Status401Unauthorized,
             "Unauthorized",
             Of(context.Request).Length == 0
-                ? "The request has no token. Send the header Authorization: Bearer TOKEN."
+                ? "The request has no token. Send the header Authorization: Bearer TOKEN, or for raft set RAFT_TOKEN_FILE. "
+                    + "A server that has created its token logs the file when it starts. Only RAFT_REQUIRE_TOKENS=0, or "
+                    + "RequireTokens=false in a service, opens the API."
                 : ifWrong);
     }
 }

@@ -32,6 +32,8 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
             throw RequestProblemException.BadRequest("Invalid key", "key and prefix are both given. Use one of them.");
         RequestScope.Require(request, key + prefix, key.Length > 0 ? "key" : "prefix");
         var after = After(request);
+        if (after is { } wanted && request.HttpContext.Features.Get<OldestWatch>() is { } oldest && wanted.Index < oldest.After)
+            throw ChangesGoneException.BeforeToken(wanted, oldest.After);
         var changes = await CurrentChangesAsync(cancellationToken).ConfigureAwait(false);
         if (after is { } given) await RequireReachedAsync(given, changes, cancellationToken).ConfigureAwait(false);
         after ??= await NowAsync(cancellationToken).ConfigureAwait(false);

@@ -65,7 +65,7 @@ internal static class InspectionDocument
             Node,
             ApiDocument.Query("from", "First index of the page.", Number(1, max: null, otherwise: 1)),
             ApiDocument.Query("limit", "Maximum number of entries.", Limit(ApiLimits.MaxLogPage)),
-            ApiDocument.Flag("values", "Whether to include the values that commands put."),
+            ApiDocument.Flag("values", "Whether to include the values that commands put. This needs the role `admin`."),
         ],
         Answer = "Entries in order. There are fewer than `limit` at the end of the log or if they are large, and none only "
             + "beyond the end. If a snapshot covers the requested entries, the page starts at `firstIndex`.",

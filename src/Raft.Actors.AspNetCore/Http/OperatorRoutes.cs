@@ -17,9 +17,6 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="inspector">Returns the inspector of the service's replicated actors; null to leave them out.</param>
 internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func<ActorInspector>? inspector = null)
 {
-    /// <summary>What the host has found out about itself.</summary>
-    public IReadOnlyList<Finding> OfHost { get; init; } = [];
-
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/actors", ActorsAsync).Produces<ActorsAnswer>().Documented(OperatorDocument.Actors);
@@ -59,7 +56,7 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
                 .GatherAsync(inspector().GetOverviewAsync, new(inspector().States.CheckIndexesAsync), cancellationToken)
                 .ConfigureAwait(false);
         var (facts, findings) = await ofGroups.ConfigureAwait(false);
-        Finding[] all = [.. findings, .. ofActors, .. OfHost];
+        Finding[] all = [.. findings, .. ofActors];
         return RaftJson.Answer(DoctorAnswer.Of(facts, [.. all.OrderByDescending(one => one.Severity)]));
     }
 

@@ -20,18 +20,13 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Throws a <see cref="RequestProblemException"/> if the sender of a request may not read an entry.</summary>
-    public Action<HttpContext, LogEntry> Authorize { get; init; } = (_, _) => { };
-
-    /// <summary>Says who may, as a sentence for the documentation.</summary>
-    public string Rule { get; init; } = "";
-
     private ProblemExample Unsigned =>
         new("Not signed", $"The cluster does not sign its log. See {howToSign} in docs/signed-log.md.");
 
     private RouteDocument Document => new("getReceipt", "Inspection", "Get a receipt that a write is committed")
     {
-        Description = $"Needs {howToSign}. `raft verify` checks the receipt without the cluster. {Rule}".TrimEnd(),
+        Description = $"Needs {howToSign}. `raft verify` checks the receipt without the cluster. It has the entry's values, so "
+            + "it needs the role `admin`.",
         Parameters = [ApiDocument.Path("index", "The `index` in the response to the write.", "1")],
         Answer = "The entry, and the signatures of a majority of the voters.",
         Example = new Receipt("81677e08", "default", 12, [8, 12], [new ReceiptSignature("n1", [48, 130], [48, 69])]),
@@ -63,7 +58,6 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
         if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)
             throw RequestProblemException.NotFound(
                 "No such entry", $"The leader has the committed entries {page.FirstIndex} to {page.CommitIndex}.");
-        Authorize(request.HttpContext, entry);
         if (page.Receipt is not { Head: var head } || keysOf(meant) is not { } keys)
             throw new RequestProblemException(StatusCodes.Status409Conflict, Unsigned.Title, Unsigned.Detail);
         return RaftJson.Answer(Receipt.Of(entry, await CollectAsync(meant, keys, head, leader.Members).ConfigureAwait(false)));

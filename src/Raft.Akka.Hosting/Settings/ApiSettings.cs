@@ -9,17 +9,16 @@ internal sealed class ApiSettings
 {
     private const string Off = "off";
 
-    private readonly bool _hasEmptyToken;
-
     public ApiSettings(SectionReader read)
     {
         (Path, HealthPath) = (PathOf(read, "Api:Path", "/raft"), PathOf(read, "Api:HealthPath", "/health"));
         (Token, Hosts) = (read.Text("Api:Token"), [.. read.List("Api:Hosts").SelectMany(text => HostsIn(read, text))]);
-        CreatesToken = (read.Flag("Api:CreateToken") ?? false) && Token is null;
+        RequireTokens = read.Flag("Api:RequireTokens") ?? true;
 
-        // Only a secret can tell an operator from anybody who makes this machine send a request.
-        AllowChanges = read.Flag("Api:AllowChanges") ?? HasToken;
-        _hasEmptyToken = read.IsEmpty("Api:Token");
+        // Whoever can read a created token can also change the data beside it.
+        AllowChanges = read.Flag("Api:AllowChanges") ?? RequireTokens;
+        if (read.Text("Api:CreateToken") is not null)
+            throw read.Wrong("Api:CreateToken", "is no longer a setting, because a missing token is always created; remove it.");
         IssueTokens = read.Flag("Api:IssueTokens") ?? false;
     }
 
@@ -31,10 +30,7 @@ internal sealed class ApiSettings
 
     public string? Token { get; }
 
-    /// <summary>Whether the service keeps a token in its data folder, because the settings have none.</summary>
-    public bool CreatesToken { get; }
-
-    public bool HasToken => Token is not null || CreatesToken;
+    public bool RequireTokens { get; }
 
     public IReadOnlyList<string> Hosts { get; }
 
@@ -42,7 +38,7 @@ internal sealed class ApiSettings
 
     public bool IssueTokens { get; }
 
-    /// <exception cref="RaftConfigurationException">The token is too weak, or was meant to be there.</exception>
+    /// <exception cref="RaftConfigurationException">The token is too weak, or would be ignored.</exception>
     public void Check(SectionReader read)
     {
         // The setter checks the token, which would otherwise fail only when the server starts.
@@ -50,9 +46,9 @@ internal sealed class ApiSettings
         if (Token is ['$' or '{', '{', .., '}'] or ['$' or '@', .., ')'] or ['#', '{', .., '#'] or ['%', .., '%']
             or ['<', .., '>'])
             throw read.Wrong("Api:Token", "is a placeholder that nothing has replaced. Give it a secret value.");
-        if (AllowChanges && !HasToken && _hasEmptyToken)
+        if (!RequireTokens && (Token is not null || IssueTokens))
             throw read.Wrong(
-                "Api:Token", "is empty, and Raft:Api:AllowChanges is on. Give it a value, or set Raft:Api:CreateToken.");
+                "Api:RequireTokens", $"is off, but Raft:Api:{(IssueTokens ? "IssueTokens" : "Token")} is set; remove one.");
     }
 
     /// <summary>A request's host is compared without scheme and port.</summary>

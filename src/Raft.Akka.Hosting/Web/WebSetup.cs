@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Doctor;
 using Raft.Hosting.Settings;
 
@@ -30,6 +31,7 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
     public static void AddTo(IServiceCollection services, RaftBuilder raft)
     {
         services.AddHealthChecks();
+        services.AddSingleton(provider => TokenOf(BuiltSettings.Of(provider)));
         services.AddSingleton<IStartupFilter>(new WebSetup(raft));
         FailedCalls.AddTo(services);
     }
@@ -41,19 +43,20 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
         if (settings.Api.HealthPath is { } health)
             branches.AddUnlessAnswered([$"{health}/live", $"{health}/ready"], routes => routes.MapRaftHealthChecks(health));
         if (!settings.IsClient && settings.Api.Path is { } api)
-            branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings, services)));
+            branches.AddBelow(api, routes => routes.MapRaft(api, options => Configure(options, settings)));
         app.Use(FailedCalls.AnswerAsync).Use(WebUser.PassAsync);
         next(app);
         branches.AddToRoutes();
     };
 
-    private void Configure(RaftEndpointOptions options, ServiceSettings settings, IServiceProvider services)
+    private static OperatorToken TokenOf(ServiceSettings settings) => new(settings.Api.Token, settings.Data, "Raft:Api:Token");
+
+    private void Configure(RaftEndpointOptions options, ServiceSettings settings)
     {
         var api = settings.Api;
         (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, raft.ActorsNameIn(settings));
         (options.Group, options.IsKeyValueStore, options.IssueTokens) = (raft.Store, raft.Store is not null, api.IssueTokens);
-        (options.AllowChanges, options.Names) = (api.AllowChanges, Names);
+        (options.RequireTokens, options.AllowChanges, options.Names) = (api.RequireTokens, api.AllowChanges, Names);
         foreach (var host in api.Hosts) options.Hosts.Add(host);
-        OperatorToken.ApplyTo(options, settings, services);
     }
 }

@@ -13,6 +13,24 @@ internal sealed class AccessGuard(ApiOptions options, TokenGuard? tokens, Client
 {
     private readonly string _prefix = $"{options.Prefix}/";
 
+    /// <summary>Returns whether a request that needs no token could also read the status, and so may see its reasons.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="tokens">The tokens; null if the server requires none.</param>
+    public static async ValueTask<bool> SeesStatusAsync(HttpContext context, TokenCache? tokens)
+    {
+        if (tokens is null) return !Listeners.IsMonitoring(context);
+        try
+        {
+            return await tokens.FindAsync(BearerToken.Of(context.Request), mayBeStale: true).ConfigureAwait(false)
+                is { Scope: null };
+        }
+        catch (RequestProblemException)
+        {
+            // No leader can confirm the token, and the request still needs its status.
+            return false;
+        }
+    }
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         try
@@ -44,7 +62,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenGuard? tokens, Client
 
         // These requests have a secret of their own: the code of a login link, or the session that ends.
         if (inApi == "session" && (HttpMethods.IsPost(method) || HttpMethods.IsDelete(method))) return Role.None;
-        if (inApi is not null || !HttpMethods.IsGet(method)) return Roles.Needed(method, inApi);
+        if (inApi is not null || !HttpMethods.IsGet(method)) return Roles.Needed(context.Request, inApi);
         var isPage = route == "/" || route == options.DocumentPath || route.StartsWith("/page/", StringComparison.Ordinal);
         return route == "/metrics" ? Role.Read : isHealth || isPage ? Role.None : Role.Admin;
     }

@@ -71,10 +71,17 @@ internal sealed record ApiOptions
     /// <summary>A warning at the top of the dashboard; null for none.</summary>
     public string? Warning { get; init; }
 
+    /// <summary>Lets the server create its root token in a data folder, unless it has one.</summary>
+    public ApiOptions WithData(string folder) =>
+        this with { Security = Security with { Root = Security.Root with { Data = folder } } };
+
     /// <summary>Returns the URL of the dashboard, for people.</summary>
     /// <param name="scheme"><c>http</c> or <c>https</c>.</param>
     /// <param name="address">The host and the port, unless others are <see cref="Published"/>.</param>
     public string DashboardUrl(string scheme, string address) => $"{scheme}://{Published?.ToString() ?? address}{BasePath}/";
+
+    /// <summary>Returns the URL of the dashboard, for the sender of a request.</summary>
+    public string DashboardUrl(HttpRequest request) => DashboardUrl(request.Scheme, request.Host.ToUriComponent());
 
     /// <summary>Whether a request with this path reads or writes keys. A proxy may have removed the base path.</summary>
     public bool IsKeyValuePath(PathString path) =>

@@ -9,8 +9,8 @@ using Raft.Programs.Security;
 namespace Raft.Host.Api;
 
 /// <summary>
-/// How a process protects its HTTP API (docs/design/security.md). A listener on a network has HTTPS, tokens and limits by
-/// default; one on loopback has none of them.
+/// How a process protects its HTTP API (docs/design/security.md). By default every listener needs tokens, and
+/// one on a network also has HTTPS and limits.
 /// </summary>
 internal sealed record ApiSecurity
 {
@@ -24,11 +24,10 @@ internal sealed record ApiSecurity
     /// <summary>Whether plain HTTP on the port with HTTPS gets the status view, without a token.</summary>
     public bool HasStatusView { get; init; }
 
-    /// <summary>Whether there are login links. Their codes must not travel without TLS.</summary>
-    public bool HasLoginLinks => HasHttps && RequiresTokens;
+    /// <summary>The folder of the certificates; null if the process has none.</summary>
+    public CertificateFolder? Folder => Root.Certificates;
 
-    /// <summary>The folder of the root token; null if the process has no certificates.</summary>
-    public CertificateFolder? Folder { get; init; }
+    public RootToken Root { get; init; } = new();
 
     /// <summary>Whether the audit trail has the writes of keys, too.</summary>
     public bool AuditsWrites { get; init; }
@@ -56,10 +55,9 @@ internal sealed record ApiSecurity
         var (wantsHttps, isOnNetwork) = (variables.Flag("RAFT_HTTPS"), !http.IsLoopback);
         var folder = peers.Folder is { } path ? new CertificateFolder(path) : null;
         var hasHttps = wantsHttps ?? (isOnNetwork && folder is not null);
-        var requiresTokens = variables.Flag("RAFT_REQUIRE_TOKENS") ?? (hasHttps || (isOnNetwork && folder is not null));
-        if (folder is null && (hasHttps || requiresTokens))
-            throw new BadVariableException(
-                $"{(hasHttps ? "RAFT_HTTPS" : "RAFT_REQUIRE_TOKENS")} needs RAFT_CERTS. Create its files with raft cert.");
+        var requiresTokens = variables.Flag("RAFT_REQUIRE_TOKENS") ?? true;
+        if (folder is null && hasHttps)
+            throw new BadVariableException("RAFT_HTTPS needs RAFT_CERTS. Create its files with raft cert.");
         var auditsWrites = variables.Flag("RAFT_AUDIT_WRITES") ?? false;
         if (auditsWrites && !requiresTokens)
             throw new BadVariableException("RAFT_AUDIT_WRITES needs to know who writes. Set RAFT_REQUIRE_TOKENS=1.");
@@ -71,7 +69,7 @@ internal sealed record ApiSecurity
             HasHttps = hasHttps,
             RequiresTokens = requiresTokens,
             HasStatusView = (variables.Flag("RAFT_STATUS_VIEW") ?? false) && hasHttps,
-            Folder = folder,
+            Root = new RootToken(variables.Path("RAFT_ROOT_TOKEN_FILE"), folder),
             AuditsWrites = auditsWrites,
             MaxRate = variables.Parse("RAFT_HTTP_MAX_RATE", Limit) ?? (isOnNetwork ? DefaultRate : 0),
             MaxConnections = variables.Parse("RAFT_HTTP_MAX_CONNECTIONS", Limit) ?? (isOnNetwork ? DefaultConnections : 0),
@@ -90,7 +88,6 @@ internal sealed record ApiSecurity
     {
         Listening.RequireHttp(http);
         if (Monitoring is not null) Listening.RequireHttp(Monitoring);
-        if (RequiresTokens && Folder?.RootTokenProblem() is { } problem) ProgramLog.Warn(problem);
         if (Warning is null) return;
         if (!peers.AllowsInsecure)
             throw new BadVariableException(

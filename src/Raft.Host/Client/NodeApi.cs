@@ -52,7 +52,8 @@ internal sealed class NodeApi : IDisposable
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { FormerNodes.Complete } },
     };
 
-    private Uri Node => _nodes.Current;
+    /// <summary>The URL of the dashboard at the node that gets the requests.</summary>
+    public Uri Node => _nodes.Current;
 
     /// <summary>Sends a request without a body.</summary>
     /// <returns>The text of the response.</returns>
@@ -214,10 +215,8 @@ internal sealed class NodeApi : IDisposable
         var problem = Parse<ProblemDetails>(body);
         if (FormerNodes.LacksRoute(answer, problem))
             return new CommandFailedException($"{Node} runs an earlier release, which can't do this; upgrade all nodes first.");
-        if (status == StatusCodes.Status401Unauthorized && ClientCredentials.TokenProblem(_variables) is { } ignored)
-            return new CommandFailedException(ignored);
-        if (status == StatusCodes.Status401Unauthorized && _variables["RAFT_TOKEN"] is null)
-            return new CommandFailedException($"{problem.Detail} This command sends the token in RAFT_TOKEN.".TrimStart());
+        if (status == StatusCodes.Status401Unauthorized)
+            return new CommandFailedException(ClientCredentials.Refusal(problem.Detail, _variables));
         var isUnknown = problem.Detail is null || (problem.Title == ApiNames.UnknownPath && AreaOf(request) == "placement");
         return new CommandFailedException(
             (isUnknown ? NotOffered(request, status) : null) ?? problem.Detail ?? problem.Title
@@ -249,7 +248,7 @@ internal sealed class NodeApi : IDisposable
         return options is not null && status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed
             ? $"{Node} does not offer this. A service must set {options} in MapRaft, and the URL must end with that call's path."
                 + (options.EndsWith("AllowChanges", StringComparison.Ordinal)
-                    ? " With UseRaft, set Raft:Api:CreateToken or Raft:Api:Token, and leave Raft:Api:AllowChanges on."
+                    ? " With UseRaft, set Raft:Api:AllowChanges to true."
                     : "")
             : null;
     }

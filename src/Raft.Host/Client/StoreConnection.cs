@@ -44,8 +44,7 @@ internal static class StoreConnection
             $"no node responds. {e.Reason.TrimEnd('.')}. Start one with 'raft dev', or use --node URL. If nodes run, "
             + "raft doctor shows whether they have a leader.",
             ExitCode.NotReachable),
-        HttpStatusCode.Unauthorized => new(
-            ClientCredentials.TokenProblem(variables) ?? $"{e.Reason} This command sends the token in RAFT_TOKEN."),
+        HttpStatusCode.Unauthorized => new(ClientCredentials.Refusal(e.Reason, variables)),
         HttpStatusCode.OK => new(e.Reason),
         _ => new(e.Reason, e.IsTransient ? ExitCode.NotNow : ExitCode.Failed),
     };

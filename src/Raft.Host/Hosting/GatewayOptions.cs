@@ -24,9 +24,6 @@ internal sealed record GatewayOptions(
     /// <summary>How the process protects its connections to the others.</summary>
     public PeerSecurity Security { get; init; } = new();
 
-    /// <summary>Whether the gateway prints a login link for the root token when it starts.</summary>
-    public bool PrintsLoginLink { get; init; } = true;
-
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
     public static GatewayOptions Read(Func<string, string?> read)
@@ -35,16 +32,20 @@ internal sealed record GatewayOptions(
         var seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList)
             ?? throw new BadVariableException(
                 "RAFT_SEED_NODES is not set. A gateway finds the nodes through lighthouses or nodes, such as lighthouse:4053.");
+        var security = PeerSecurity.Read(variables);
+        var api = ApiEnvironment.Read(variables, ApiEnvironment.Listener(variables), security);
+
+        // With certificates, the operator decides whether a gateway gets the root token.
+        if (security.Folder is null) api = api.WithData(variables.Path("RAFT_DATA") ?? "data");
         return new GatewayOptions(
             variables.Cluster(),
             ApiEnvironment.Listener(variables),
-            ApiEnvironment.Read(variables, ApiEnvironment.Listener(variables), PeerSecurity.Read(variables)),
+            api,
             OwnAddress.Of(variables, seeds),
             seeds,
             RaftKeys.Overrides(variables) + variables.LogLevel())
         {
-            Security = PeerSecurity.Read(variables),
-            PrintsLoginLink = variables.Flag("RAFT_LOGIN_LINK") ?? true,
+            Security = security,
         };
     }
 }

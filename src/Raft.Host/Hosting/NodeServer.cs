@@ -5,6 +5,7 @@ using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Http;
 using Raft.Programs.Addresses;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
 
@@ -29,9 +30,11 @@ internal sealed class NodeServer(WebApplication app, ApiOptions options) : IAsyn
 
     /// <summary>Starts the server for a group, with the arguments of <see cref="RaftApi.Build"/>.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
+    /// <exception cref="StartupException">It can't create its root token.</exception>
     public static async Task<NodeServer> StartAsync(
         IRaftGroup group, Func<IRaftClient> client, HostPort http, ApiOptions options, Action<IEndpointRouteBuilder>? more = null)
     {
+        if (options.Security.RequiresTokens) options.Security.Root.Prepare();
         var app = RaftApi.Build(group, client, http, options, more);
         try
         {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Nodes;
@@ -46,7 +47,8 @@ internal sealed class RunningNode : IRunningSystem
     public static async Task<RunningNode> StartAsync(NodeOptions options, RestartInfo former, OperatorTools? tools = null)
     {
         options.Api.Security.RequireListeners(options.Http, options.Security);
-        var node = NodeHost.Prepare(options);
+        var api = options.Api.WithData(options.DataFolder) with { Logins = options.Api.Logins ?? new Logins(options.Api.Time) };
+        var node = NodeHost.Prepare(options with { Api = api });
         try
         {
             var halted = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -58,6 +60,7 @@ internal sealed class RunningNode : IRunningSystem
             var joined = AkkaMembership.Join(node.System, Joining(node, names, former));
             var server = await NodeServer.StartAsync(node).ConfigureAwait(false);
             Console.WriteLine($"{node.Self.Id} listens on {server.Api}/status");
+            Greeting.Print(api, options.Http, server.Url);
             return new RunningNode(node, server, Task.WhenAny(joined, halted.Task).Unwrap());
         }
         catch

@@ -1,4 +1,3 @@
-using Raft.Actors.AspNetCore;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Dashboard;
 using Raft.Actors.AspNetCore.Health;
@@ -7,12 +6,10 @@ using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Signing;
-using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Access;
 using Raft.Host.Api;
 using Raft.Host.Telemetry;
 using Raft.Programs.Logging;
-using Raft.Programs.Security;
 
 namespace Raft.Host.Http;
 
@@ -56,7 +53,7 @@ internal static class RaftApi
 
         var api = builder.Build();
         var access = new AccessClient(client);
-        var logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(options.Time) : null;
+        var logins = options.Logins ?? new Logins(options.Time);
         var (tokens, audit) = (TokensOf(options, access, logins), new AuditTrail(access, ProgramLog.Factory));
         Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
@@ -68,10 +65,15 @@ internal static class RaftApi
             MaxWatches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable),
         }.Map(routes);
         MapOperatorRoutes(routes, group, options);
-        if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes, allowChanges: true);
-        if (tokens is not null && logins is not null) new LoginRoutes(logins, tokens, audit, options).Map(routes);
+        if (tokens is not null)
+        {
+            new AccessRoutes(access, tokens, options.Time).Map(routes, allowChanges: true);
+            new LoginRoutes(logins, secret => tokens.FindAsync(secret, mayBeStale: true), audit, options.DashboardUrl)
+                .Map(routes, open: routes);
+        }
+
         more?.Invoke(routes);
-        api.MapRaftHealthChecks(Health);
+        HealthRoutes.Map(api.MapGroup(Health), context => AccessGuard.SeesStatusAsync(context, tokens));
         DashboardRoutes.Map(api, new DashboardPage
         {
             Api = options.Prefix,
@@ -84,25 +86,18 @@ internal static class RaftApi
         return api;
     }
 
-    /// <summary>Maps the routes for operators with what is the program's: its variables and its roles.</summary>
+    /// <summary>Maps the routes for operators with what is the program's: its variables and its keys.</summary>
     private static void MapOperatorRoutes(IEndpointRouteBuilder routes, IRaftGroup group, ApiOptions options)
     {
         var choice = new GroupChoice(() => group);
         var keys = options.Credentials is { } credentials ? new CertificateKeys(credentials) : null;
         new OperatorRoutes(choice, VariableNames.All).Map(routes);
-        new ReceiptRoutes(choice, _ => keys, "RAFT_SIGN_LOG")
-        {
-            Authorize = TokenGuard.AuthorizeReceipt,
-            Rule = "An entry that writes no key needs the role `admin`.",
-        }.Map(routes);
+        new ReceiptRoutes(choice, _ => keys, "RAFT_SIGN_LOG").Map(routes);
     }
 
-    private static TokenCache? TokensOf(ApiOptions options, AccessClient access, Logins? logins) =>
-        !options.Security.RequiresTokens ? null
-        : new TokenCache(access, () => options.Security.Folder?.ReadRootToken(), options.Time)
-        {
-            HashOfSecret = logins is null ? TokenSecret.HashOf : logins.TokenHashOf,
-        };
+    private static TokenCache? TokensOf(ApiOptions options, AccessClient access, Logins logins) => options.Security.RequiresTokens
+        ? new TokenCache(access, options.Security.Root.Read, options.Time) { HashOfSecret = logins.TokenHashOf }
+        : null;
 
     /// <summary>What every request goes through.</summary>
     private static void Use(WebApplication api, ApiOptions options, TokenCache? tokens, AuditTrail audit)

@@ -8,8 +8,11 @@ namespace Raft.Programs.Hosting;
 /// </summary>
 internal static partial class PetabridgeTools
 {
-    /// <summary>Starts Petabridge.Cmd if the build has it.</summary>
-    public static void Start(ActorSystem system) => StartPbm(system);
+    /// <summary>Starts Petabridge.Cmd if the build has it and the HOCON enables it: its listener knows no tokens.</summary>
+    public static void Start(ActorSystem system)
+    {
+        if (system.Settings.Config.GetBoolean("petabridge.cmd.enabled")) StartPbm(system);
+    }
 
     static partial void StartPbm(ActorSystem system);
 }

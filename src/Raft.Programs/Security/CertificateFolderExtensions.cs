@@ -35,23 +35,5 @@ internal static class CertificateFolderExtensions
         CertificateFolder.Replace(folder.RootToken, $"{TokenSecret.New()}\n", CertificateFolder.Private);
 
     /// <summary>Returns the root token; null if there is none that this process can read. It does not throw.</summary>
-    public static string? ReadRootToken(this CertificateFolder folder)
-    {
-        try
-        {
-            var text = File.Exists(folder.RootToken) ? File.ReadAllText(folder.RootToken).Trim() : "";
-            return TokenSecret.IsWellFormed(text) ? text : null;
-        }
-        catch (Exception e) when (CertificateFolder.IsProblem(e))
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Returns why the file of the root token is ignored; null if it is used, or does not exist.</summary>
-    public static string? RootTokenProblem(this CertificateFolder folder) =>
-        File.Exists(folder.RootToken) && folder.ReadRootToken() is null
-            ? $"{folder.RootToken} is ignored: it can't be read, or is not a token that raft made. "
-                + "Create one with raft cert root-token."
-            : null;
+    public static string? ReadRootToken(this CertificateFolder folder) => RootTokenFile.Read(folder.RootToken);
 }

@@ -32,7 +32,7 @@ internal sealed record Node(string Id, string[] Members, string Folder, string C
         var app = builder.Build();
         app.MapRaft("/", options =>
         {
-            options.Group = Store;
+            (options.Group, options.RequireTokens) = (Store, false);
             options.IsKeyValueStore = options.AllowChanges = options.AllGroups = options.Diagnostics = true;
         });
         return app;

@@ -15,8 +15,19 @@ public sealed class RaftProcess : ChildProcess
     private RaftProcess(string[] args, Dictionary<string, string>? environment, IReadOnlyList<string>? launcher, string program)
         : base(
             [.. launcher ?? [], "dotnet", Path.Combine(AppContext.BaseDirectory, program), .. args],
-            program == Program ? [new("RAFT_BOOTSTRAP_DELAY", "0s"), .. environment ?? []] : environment?.ToArray())
+            program == Program ? [new("RAFT_BOOTSTRAP_DELAY", "0s"), .. VariablesOf(args, environment)] : environment?.ToArray())
     {
+    }
+
+    /// <summary>
+    /// Returns the variables of a command in a test. A node or a gateway needs no token, unless they have <c>RAFT_HTTPS</c> or
+    /// <c>RAFT_REQUIRE_TOKENS</c>; a test of the default sets the latter to an empty text.
+    /// </summary>
+    public static Dictionary<string, string> VariablesOf(string[] args, Dictionary<string, string>? given)
+    {
+        Dictionary<string, string> all = new(given ?? []);
+        if (args is ["node" or "gateway", ..] && !all.ContainsKey("RAFT_HTTPS")) all.TryAdd("RAFT_REQUIRE_TOKENS", "0");
+        return all;
     }
 
     /// <summary>Starts the program and waits until it prints a line.</summary>

@@ -118,7 +118,9 @@ public sealed class ServiceProcesses : IDisposable
         var own = node < Count ? [] : AddressesOf(node, _addedPorts[node - Count][0], _addedPorts[node - Count][1]);
         string[] args = [_program, "--node", $"n{node + 1}", .. arguments, .. Settings(_data, _ports), .. own];
         // The process ends before it pays to compile its hot methods a second time.
-        return new ChildProcess(["dotnet", .. args], [new("DOTNET_TC_CallCountingDelayMs", "FFFFFF")], line =>
+        KeyValuePair<string, string>[] variables =
+            [new("DOTNET_TC_CallCountingDelayMs", "FFFFFF"), new("Raft__Api__RequireTokens", "false")];
+        return new ChildProcess(["dotnet", .. args], variables, line =>
         {
             _log.Enqueue($"n{node + 1} {line}");
             if (_log.Count > KeptLines) _log.TryDequeue(out _);

@@ -108,6 +108,10 @@ public sealed class ClusterTests : IDisposable
         var link = node.Snapshot.Urls.Single(url => url.DisplayProperties.DisplayName == "Dashboard");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.Contains("<html", await http.GetStringAsync(link.Url), StringComparison.Ordinal);
+        var status = new Uri(new Uri(link.Url), "api/status");
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync(status)).StatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Bearer", link.Url.Split("/#token=")[1]);
+        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync(status)).StatusCode);
     }
 
     /// <summary>Runs a test with the connection string that Aspire gave to a process that waited for the cluster.</summary>

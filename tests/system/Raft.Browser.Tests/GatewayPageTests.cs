@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Browser.Tests;
 
-/// <summary>The two addresses that a gateway prints: the status view and the login link.</summary>
+/// <summary>A gateway's status view and its login links.</summary>
 [Trait(Lane.Name, Lane.Soak)]
 public sealed class GatewayPageTests : IDisposable
 {
@@ -20,9 +20,9 @@ public sealed class GatewayPageTests : IDisposable
     public async Task Anybody_sees_the_cluster_and_the_link_logs_in_once_for_all_tabs()
     {
         await using var node = await RaftProcess.StartAsync("listens on", ["node"], Variables(_port + 2, isNode: true));
-        await using var gateway = await RaftProcess.StartAsync("works once", ["gateway"], Variables(_port, isNode: false));
+        await using var gateway = await RaftProcess.StartAsync("Log in at", ["gateway"], Variables(_port, isNode: false));
         await using var visitor = await Visitor.StartAsync();
-        var link = Regex.Match(gateway.Output, @"Log in at (\S+)").Groups[1].Value;
+        var link = await NewLinkAsync();
         await using var view = await visitor.OpenAsync(Regex.Match(gateway.Output, @"See the cluster at (\S+)").Groups[1].Value);
         await Expect(view.Leader.Locator(".host code")).ToHaveTextAsync(Dns.GetHostName());
 
@@ -40,9 +40,7 @@ public sealed class GatewayPageTests : IDisposable
         await page.Page.GotoAsync(link);
         await Expect(page.Page.Locator("#login-answer")).ToContainTextAsync("This login link has been used");
 
-        var (exitCode, output) = await RaftProcess.RunAsync(["token", "link"], Variables(_port, isNode: false));
-        Assert.True(exitCode == 0, output);
-        await page.Page.GotoAsync(Regex.Match(output, @"https://\S+").Value);
+        await page.Page.GotoAsync(await NewLinkAsync());
         await page.Button("Log out root (admin)").ClickAsync();
 
         var root = (await File.ReadAllTextAsync(_data.File("certs/root-token"))).Trim();
@@ -51,6 +49,17 @@ public sealed class GatewayPageTests : IDisposable
         await page.Leader.WaitForAsync();
         Assert.DoesNotContain(root, await page.Page.Context.StorageStateAsync(), StringComparison.Ordinal);
         await LogsOutAllTabsAsync(page);
+
+        await using var ofAspire = await visitor.OpenAsync($"https://localhost:{_port}/#token={root}");
+        await ofAspire.Leader.WaitForAsync();
+        Assert.Equal($"https://localhost:{_port}/", ofAspire.Page.Url);
+    }
+
+    private async Task<string> NewLinkAsync()
+    {
+        var (exitCode, output) = await RaftProcess.RunAsync(["token", "link"], Variables(_port, isNode: false));
+        Assert.True(exitCode == 0, output);
+        return Regex.Match(output, @"https://\S+").Value;
     }
 
     private async Task ShowsNoKeyAsync(DashboardPage view)

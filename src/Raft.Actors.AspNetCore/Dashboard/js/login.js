@@ -4,6 +4,7 @@ import { byId, say } from "./dom.js";
 import { SharedLogin } from "./shared-login.js";
 
 const linkPrefix = "#login=";
+const tokenPrefix = "#token=";
 
 /** The status view takes no token. It points to the page that does, on the same port. */
 export function offerSecurePage() {
@@ -18,8 +19,9 @@ export async function logIn() {
   byId("controls").hidden = byId("connection").hidden = true;
   if (!operations.has("GET tokens")) {
     say(byId("token-help"), "The token of the operators is in the service's configuration, or in operator/token in its data.");
-    say(byId("link-help"), "Or open the login link that the service has printed at its start.");
+    say(byId("link-help"), "Or open a login link: the service prints one in Development, and so does raft token link.");
   }
+  takeToken(shared);
   if (operations.has("POST session")) await followLink(shared);
   const { login, caller } = await accepted(shared);
 
@@ -30,6 +32,13 @@ export async function logIn() {
   addEventListener("unauthorized", () => leave(shared, login));
   shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());
   return caller;
+}
+
+/** The links on Aspire's dashboard have the token itself, because they must work more than once. */
+function takeToken(shared) {
+  if (!location.hash.startsWith(tokenPrefix)) return;
+  shared.keep(location.hash.slice(tokenPrefix.length), false);
+  history.replaceState(null, "", location.pathname);
 }
 
 /** The code is in the fragment, which a browser sends neither in a request nor as a referrer. */

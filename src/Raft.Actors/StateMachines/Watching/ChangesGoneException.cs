@@ -28,4 +28,8 @@ public sealed class ChangesGoneException : Exception
     /// <summary>The position lies beyond the end of the cluster's log.</summary>
     internal static ChangesGoneException OfAnotherHistory(ChangePosition after, LogIndex oldest) => new(
         after, oldest, $"This cluster has not reached index {after.Index}, so that is an index of another cluster.");
+
+    /// <summary>The position lies before the creation of the watcher's token.</summary>
+    internal static ChangesGoneException BeforeToken(ChangePosition after, LogIndex oldest) => new(
+        after, oldest, $"The token was created after index {oldest}, and earlier changes need the role admin.");
 }

@@ -98,7 +98,7 @@ internal static class MessagesCommand
                 JsonSerializer.Serialize(done, NodeApi.Json),
                 (output, _) => MessagesText.WriteDone(output, verb == Discard ? "Discarded" : "Resent", done.Count))
                 .ConfigureAwait(false);
-        }, $"this URL can't {verb} messages: the service needs Raft:Api:CreateToken or Raft:Api:Token; "
+        }, $"this URL can't {verb} messages: the service needs Raft:Api:AllowChanges; "
             + "with MapRaft, options.Actors and options.AllowChanges.");
     }
 

@@ -90,7 +90,9 @@ internal static class DevCommand
         var security = OperatingSystem.IsLinux() || signs
             ? PeerSecurity.Automatic(Path.Combine(data, "certs")) with { SignsLog = signs }
             : new PeerSecurity();
-        var api = ApiEnvironment.Read(variables, http, security);
+        var isOpen = variables["RAFT_REQUIRE_TOKENS"] is null && variables.Flag("RAFT_HTTPS") != true;
+        var open = new Dictionary<string, string?> { ["RAFT_REQUIRE_TOKENS"] = "0" };
+        var api = ApiEnvironment.Read(isOpen ? variables.WithDefaults(open) : variables, http, security).WithData(data);
         return new NodeOptions
         {
             NodeId = node,
@@ -137,8 +139,10 @@ internal static class DevCommand
         Console.WriteLine("Every node accepts every request. Try:");
         Console.WriteLine($"  curl -X PUT {servers[0].Api}/kv/colour -d red");
         Console.WriteLine($"  curl {servers[^1].Api}/kv/colour");
-        if (cluster.Nodes[0].Options.Api.Security is { RequiresTokens: true, Folder: { } folder })
-            Console.WriteLine($"Requests need a token: add --oauth2-bearer $(cat {folder.RootToken}) --cacert {folder.Bundle}");
+        if (cluster.Nodes[0].Options.Api.Security is { RequiresTokens: true } security)
+            Console.WriteLine(
+                $"Requests need a token: add --oauth2-bearer $(cat {security.Root.Source})"
+                + (security.HasHttps ? $" --cacert {security.Folder!.Bundle}" : ""));
         Console.WriteLine("Press Ctrl-C to stop the cluster. Its data is kept.");
     }
 }

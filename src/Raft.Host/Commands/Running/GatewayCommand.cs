@@ -18,12 +18,14 @@ internal static class GatewayCommand
             """
             Run a gateway: API and dashboard in front of a cluster, not a member, without data. Environment variables:
               RAFT_SEED_NODES             host:port,... of lighthouses or nodes; required
-              RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
+              RAFT_HTTP                   host:port for HTTP, with HTTPS unless it is loopback; default: 0.0.0.0:8080
+              RAFT_REQUIRE_TOKENS         0 opens the API to everybody who reaches it; default: 1
+              RAFT_ROOT_TOKEN_FILE        the administrator's token, created if it is missing; default: root-token in
+                                          RAFT_CERTS, or without that variable in RAFT_DATA (data)
               RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
               RAFT_HTTP_PUBLISHED         port or host:port at which browsers reach RAFT_HTTP, for the links that are printed
               RAFT_STATUS_VIEW            1 shows roles, terms and members to anybody, over plain HTTP on the port with HTTPS
-              RAFT_LOGIN_LINK             0 prints no login link at the start; default: 1, if RAFT_CERTS has the root token
               RAFT_REMOTE                 host:port that the nodes connect to; default: the address of the interface that
                                           reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for the nodes; default: that of RAFT_REMOTE
@@ -48,9 +50,8 @@ internal static class GatewayCommand
     private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        var logins = new Logins(TimeProvider.System);
         var options = GatewayOptions.Read(environment);
-        options = options with { Api = options.Api with { Logins = logins } };
+        options = options with { Api = options.Api with { Logins = new Logins(TimeProvider.System) } };
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         GatewayHost? last = null;
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
@@ -59,8 +60,7 @@ internal static class GatewayCommand
             {
                 var gateway = await GatewayHost.StartAsync(last?.Options ?? options, former, RaftTools.Start);
                 Console.WriteLine($"The gateway listens on {gateway.Url}");
-                foreach (var line in last is null ? GatewayGreeting.Lines(options, new Uri(gateway.Url).Port, logins) : [])
-                    Console.WriteLine(line);
+                if (last is null) Greeting.Print(options.Api, options.Http, gateway.Url);
                 return last = gateway;
             },
             cancellationToken);

@@ -33,7 +33,10 @@ internal static class NodeCommand
               RAFT_BACKUP_TO              where automatic backups go: a folder, s3://BUCKET/PREFIX or azblob://CONTAINER/PREFIX
               RAFT_BACKUP_KEY, RAFT_BACKUP_EVERY, RAFT_BACKUP_KEEP, RAFT_BACKUP_RESTORE_IF_EMPTY
                                           their encryption, schedule (1d) and retention (7d), and a restore at the start
-              RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
+              RAFT_HTTP                   host:port for HTTP, with HTTPS unless it is loopback; default: 0.0.0.0:8080
+              RAFT_REQUIRE_TOKENS         0 opens the API to everybody who reaches it; default: 1
+              RAFT_ROOT_TOKEN_FILE        the administrator's token, created if it is missing; default: root-token in
+                                          RAFT_CERTS if it is there, else in RAFT_DATA
               RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
               RAFT_HTTP_PUBLISHED         port or host:port at which browsers reach RAFT_HTTP, for the links that are printed

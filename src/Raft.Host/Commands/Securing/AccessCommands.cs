@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.StateMachines.KeyValue.Access;
-using Raft.Host.Answers;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
@@ -14,8 +13,8 @@ namespace Raft.Host.Commands.Securing;
 internal static class AccessCommands
 {
     private const string Tokens = "/api/tokens";
-    private const string NoTokens = "this node requires no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
-        + " a service must set Raft:Api:IssueTokens and a token, or IssueTokens and AllowChanges in MapRaft.";
+    private const string NoTokens = "this node issues no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
+        + " a service must set Raft:Api:IssueTokens, or IssueTokens and AllowChanges in MapRaft.";
 
     /// <summary>How a server begins to refuse a field that it does not know.</summary>
     private const string UnknownField = "Send the name and the role";
@@ -28,8 +27,8 @@ internal static class AccessCommands
         command.AddSubcommand("list", "List the tokens, without their secrets.").Does(
             (call, cancellationToken) => call.ShowAsync<TokensAnswer>(Tokens, AccessText.Write, cancellationToken), NoTokens);
         AddRevoke(command);
-        command.AddSubcommand("link", "Print a login link for the dashboard of this node or gateway.")
-            .Does(LinkAsync, "this node has no login links: it runs without HTTPS or without tokens, or has an earlier version.");
+        command.AddSubcommand("link", "Print a login link for the dashboard of this node, gateway or service.")
+            .Does(LinkAsync, "this node has no login links: it needs no token, has no dashboard, or has an earlier version.");
         return command;
     }
 
@@ -109,6 +108,12 @@ internal static class AccessCommands
         call.PostAsync<LoginLinkAnswer>("/api/login-links", new { }, (output, link) =>
         {
             call.Error.WriteLine($"The link works once, within {Logins.LinkLife.TotalMinutes} minutes.");
-            output.WriteLine(Terminal.Printable(link.Url));
+
+            // A server behind a proxy that ends TLS does not know its own URL.
+            var node = call.Api.Node;
+            var usable = Uri.TryCreate(link.Url, UriKind.Absolute, out var url) && url.Scheme != node.Scheme
+                ? $"{node.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{url.Fragment}"
+                : link.Url;
+            output.WriteLine(Terminal.Printable(usable));
         }, cancellationToken);
 }

@@ -36,6 +36,7 @@ internal sealed class MeasuredNodes(string data, int count) : IAsyncDisposable
         {
             ["RAFT_SEED_NODES"] = string.Join(',', numbers.Select(Remote)),
             ["RAFT_HTTP"] = Http(0),
+            ["RAFT_REQUIRE_TOKENS"] = "0",
             ["RAFT_REMOTE"] = Remote(0),
             ["RAFT_CLIENT_REQUEST_TIMEOUT"] = "60s",
             ["RAFT_LOG_LEVEL"] = "error",

@@ -40,6 +40,7 @@ internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionar
     {
         var environment = new Dictionary<string, string>(variables)
         {
+            ["RAFT_REQUIRE_TOKENS"] = Scheme == Uri.UriSchemeHttps ? "1" : "0",
             ["RAFT_NODE_ID"] = $"n{node + 1}",
             ["RAFT_DATA"] = Path.Combine(data, $"n{node + 1}"),
             ["RAFT_HTTP"] = $"127.0.0.1:{_firstPort + node}",

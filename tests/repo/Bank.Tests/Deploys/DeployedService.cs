@@ -47,7 +47,7 @@ internal static class DeployedService
             }));
         var app = builder.Build();
         app.UseExceptionHandler();
-        app.MapRaft("/raft", options => (options.Group, options.AllowChanges) = ("deploys-0", true));
+        app.MapOpenRaft("/raft", options => (options.Group, options.AllowChanges) = ("deploys-0", true));
         app.MapPost("/{name}/{type}", SendAsync<TLedger>);
         app.MapGet("/{kind}/{name}", async (string kind, string name, ReadConsistency consistency, ActorInspector inspector) =>
             Encoding.UTF8.GetString((await inspector.FindAsync(kind, name, consistency)).State.GetValueOrDefault().Span));

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
@@ -53,8 +52,8 @@ public class ActorService : IAsyncLifetime
             }));
         _app = builder.Build();
         _app.MapOpenApi();
-        _app.MapRaft("/raft", options => (options.AllGroups, options.Actors) = (true, "bank"));
-        _app.MapRaft("/group", options => options.Group = "bank-0");
+        _app.MapOpenRaft("/raft", options => (options.AllGroups, options.Actors) = (true, "bank"));
+        _app.MapOpenRaft("/group", options => options.Group = "bank-0");
         Map(_app);
         await _app.StartAsync();
         Url = new Uri(_app.Urls.Single());

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
-using Raft.Actors.AspNetCore;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Hosting;
@@ -20,7 +19,8 @@ public sealed class OrderService : ActorService
         actors.Add<Order>().Add<Die>().Project<Die, DieState>("scores", _ => new Unreachable());
 
     protected override void Map(WebApplication app) =>
-        app.MapRaft("/ops", ops => (ops.AllGroups, ops.Actors, ops.AllowChanges, ops.Diagnostics) = (true, "bank", true, true));
+        app.MapOpenRaft(
+            "/ops", ops => (ops.AllGroups, ops.Actors, ops.AllowChanges, ops.Diagnostics) = (true, "bank", true, true));
 
     private sealed class Unreachable : IProjection<DieState>
     {

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Actors.AspNetCore;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -31,7 +30,8 @@ public sealed class PrinterService : ActorService
         actors.Add<Printer>().Retry<Printer>(new RetryPolicy { MaxAttempts = 1 });
 
     protected override void Map(WebApplication app) =>
-        app.MapRaft("/ops", ops => (ops.AllGroups, ops.Actors, ops.AllowChanges, ops.Diagnostics) = (true, "bank", true, true));
+        app.MapOpenRaft(
+            "/ops", ops => (ops.AllGroups, ops.Actors, ops.AllowChanges, ops.Diagnostics) = (true, "bank", true, true));
 }
 
 public sealed record Pass(string To, string[] Texts) : ICommand;

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Hosting;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors;
@@ -65,7 +64,7 @@ internal sealed class PlacedService(string zone) : IAsyncDisposable
                 };
             }));
         var app = builder.Build();
-        app.MapRaft("/raft", options => (options.AllGroups, options.AllowChanges, options.Actors) = (true, true, "bank"));
+        app.MapOpenRaft("/raft", options => (options.AllGroups, options.AllowChanges, options.Actors) = (true, true, "bank"));
         return app;
     }
 }

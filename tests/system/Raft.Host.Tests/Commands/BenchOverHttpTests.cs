@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Raft.Actors.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Commands.Testing;
 using Raft.Host.Tests.Http;
@@ -131,7 +130,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
             app.Use((context, next) => context.Request.Method == "PUT" && Interlocked.Increment(ref writes) > 2
                 ? Results.Problem("It is so.", statusCode: 503).ExecuteAsync(context)
                 : next(context));
-            app.MapRaft(configure: options => (options.AllowChanges, options.IsKeyValueStore) = (true, true));
+            app.MapOpenRaft(configure: options => (options.AllowChanges, options.IsKeyValueStore) = (true, true));
         });
 
         var run = await CommandLine.RunAsync(

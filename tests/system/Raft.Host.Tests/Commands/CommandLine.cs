@@ -55,7 +55,7 @@ internal static class CommandLine
         using var raw = new MemoryStream();
         var root = RaftCommandLine.Create(
             KeyValueCommands.Create(() => new MemoryStream(input), () => raw, isTerminal),
-            variables.GetValueOrDefault,
+            RaftProcess.VariablesOf(args, variables).GetValueOrDefault,
             () => new MemoryStream(input),
             () => raw);
         using var output = new StringWriter();

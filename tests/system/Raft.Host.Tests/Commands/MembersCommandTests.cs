@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
@@ -157,7 +156,7 @@ public sealed class MembersCommandTests
         };
         await using var service = await TestService.StartAsync(
             node,
-            app => app.MapRaft(configure: options => options.AllowChanges = true).AddEndpointFilter((context, next) =>
+            app => app.MapOpenRaft(configure: options => options.AllowChanges = true).AddEndpointFilter((context, next) =>
             {
                 if (HttpMethods.IsPost(context.HttpContext.Request.Method)) requests++;
                 return next(context);

@@ -1,5 +1,4 @@
 using System.Net;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Client;
 using Raft.Coordination;
@@ -93,8 +92,8 @@ public sealed class StoreAccessTests
         await using var node = await TestNode.StartAsync();
         await using var service = await TestService.StartAsync(node, app =>
         {
-            app.MapRaft("/view", options => options.IsKeyValueStore = true);
-            app.MapRaft("/raft", options => (options.IsKeyValueStore, options.AllowChanges) = (true, true));
+            app.MapOpenRaft("/view", options => options.IsKeyValueStore = true);
+            app.MapOpenRaft("/raft", options => (options.IsKeyValueStore, options.AllowChanges) = (true, true));
         });
         using var view = new RaftKeyValueClient($"Endpoints={service.Http.BaseAddress}view;Timeout=60");
         using var store = new RaftKeyValueClient($"Endpoints={service.Http.BaseAddress}raft;Timeout=60");

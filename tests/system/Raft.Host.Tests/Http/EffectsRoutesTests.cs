@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
@@ -55,8 +54,8 @@ public sealed class EffectsRoutesTests(SharedNode shared) : IClassFixture<Shared
         await shared.Node.PutAsync("/api/kv/led", "x");
         await using var service = await TestService.StartAsync(shared.Node, app =>
         {
-            app.MapRaft("/view");
-            app.MapRaft("/ops", options => options.AllowChanges = true);
+            app.MapOpenRaft("/view");
+            app.MapOpenRaft("/ops", options => options.AllowChanges = true);
         });
 
         using var unmapped = await service.Http.DeleteAsync($"/view/api/effects/{Unknown}");
@@ -75,7 +74,7 @@ public sealed class EffectsRoutesTests(SharedNode shared) : IClassFixture<Shared
         var gateway = new RaftGateway(group.Inspection.System, new(group.Settings.Members));
         await using var service = await TestService.StartAsync(
             shared.Node,
-            app => app.MapRaft(configure: options => options.AllowChanges = true),
+            app => app.MapOpenRaft(configure: options => options.AllowChanges = true),
             services => services.AddSingleton<IRaftGroup>(gateway));
 
         using var listed = await service.Http.GetAsync("/raft/api/effects");
@@ -108,7 +107,7 @@ public sealed class EffectsRoutesTests(SharedNode shared) : IClassFixture<Shared
             .WithRaft<Emitting>("orders", OneNode)
             .WithRaft<Emitting>("mail", OneNode));
         var app = builder.Build();
-        app.MapRaft(configure: options => (options.Group, options.AllowChanges) = ("orders", true));
+        app.MapOpenRaft(configure: options => (options.Group, options.AllowChanges) = ("orders", true));
         return app;
     }
 

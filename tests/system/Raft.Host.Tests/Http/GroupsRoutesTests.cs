@@ -5,7 +5,6 @@ using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Client;
@@ -112,7 +111,7 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
                 };
             }));
         var app = builder.Build();
-        app.MapRaft(configure: options => options.AllowChanges = true);
+        app.MapOpenRaft(configure: options => options.AllowChanges = true);
         return app;
     }
 }

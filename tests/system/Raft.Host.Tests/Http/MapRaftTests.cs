@@ -45,8 +45,8 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
             app =>
             {
                 app.MapGroup("").WithIdempotencyKey().MapPost("/orders/{id}", (string id) => id);
-                app.MapRaft("/one");
-                app.MapRaft(
+                app.MapOpenRaft("/one");
+                app.MapOpenRaft(
                     "/all", options => (options.AllGroups, options.Diagnostics, options.AllowChanges) = (true, true, true));
                 app.MapOpenApi();
             },
@@ -65,7 +65,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     [Fact]
     public async Task The_API_and_the_dashboard_are_below_the_pattern_and_change_nothing()
     {
-        await using var service = await TestService.StartAsync(_node, app => app.MapRaft());
+        await using var service = await TestService.StartAsync(_node, app => app.MapOpenRaft());
 
         Assert.Equal("n1", (await service.GetJsonAsync("/raft/api/status")).GetProperty("nodeId").GetString());
         Assert.Contains(
@@ -83,7 +83,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     public async Task What_changes_something_is_there_where_the_service_allows_it()
     {
         await using var service = await TestService.StartAsync(
-            _node, app => app.MapRaft(configure: options => options.AllowChanges = true));
+            _node, app => app.MapOpenRaft(configure: options => options.AllowChanges = true));
 
         using var snapshot = await service.Http.PostAsJsonAsync("/raft/api/snapshot", new { });
 
@@ -99,8 +99,8 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
         await _node.PutAsync("/api/kv/seen", "x");
         await using var service = await TestService.StartAsync(_node, app =>
         {
-            app.MapRaft("/keys", options => options.IsKeyValueStore = true);
-            app.MapRaft("/bytes");
+            app.MapOpenRaft("/keys", options => options.IsKeyValueStore = true);
+            app.MapOpenRaft("/bytes");
         });
 
         Assert.Equal("x", await service.Http.GetStringAsync("/keys/api/kv/seen"));
@@ -116,7 +116,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
         {
             app.UsePathBase("/proxy");
             app.UseRouting();
-            app.MapRaft("/ops/raft");
+            app.MapOpenRaft("/ops/raft");
         });
 
         using var page = await service.Http.GetAsync("/proxy/ops/raft");
@@ -132,7 +132,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     public async Task Without_a_dashboard_there_is_the_API_alone()
     {
         await using var service = await TestService.StartAsync(
-            _node, app => app.MapRaft(configure: options => options.Dashboard = false));
+            _node, app => app.MapOpenRaft(configure: options => options.Dashboard = false));
 
         using var page = await service.Http.GetAsync("/raft/");
 
@@ -147,7 +147,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     public async Task A_name_that_is_not_listed_is_answered_nothing(string path)
     {
         await using var service = await TestService.StartAsync(
-            _node, app => app.MapRaft(configure: options => options.Hosts.Add("*.example.com")));
+            _node, app => app.MapOpenRaft(configure: options => options.Hosts.Add("*.example.com")));
 
         using var unknown = await service.SendAsync(HttpMethod.Get, path, ("Host", "evil.example"));
         using var listed = await service.SendAsync(HttpMethod.Get, path, ("Host", "shop.example.com"));
@@ -161,7 +161,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     public async Task A_page_of_another_site_changes_nothing_and_a_form_neither()
     {
         await using var service = await TestService.StartAsync(
-            _node, app => app.MapRaft(configure: options => options.AllowChanges = true));
+            _node, app => app.MapOpenRaft(configure: options => options.AllowChanges = true));
 
         using var foreign = await service.SendAsync(HttpMethod.Post, "/raft/api/snapshot", ("Origin", "http://evil.example"));
         using var form = await service.SendAsync(HttpMethod.Post, "/raft/api/snapshot", ("Sec-Fetch-Site", "same-origin"));
@@ -173,7 +173,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     [Fact]
     public async Task Its_conventions_hold_for_every_endpoint()
     {
-        await using var service = await TestService.StartAsync(_node, app => app.MapRaft().RequireAuthorization());
+        await using var service = await TestService.StartAsync(_node, app => app.MapOpenRaft().RequireAuthorization());
 
         Assert.All(service.Routes, route => Assert.NotNull(route.Metadata.GetMetadata<IAuthorizeData>()));
         Assert.Contains(service.Routes, route => route.RoutePattern.RawText == "/raft/api/status");
@@ -184,7 +184,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     {
         await using var service = await TestService.StartAsync(
             _node,
-            app => app.MapRaft(),
+            app => app.MapOpenRaft(),
             services => services.ConfigureHttpJsonOptions(
                 json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseUpper));
 
@@ -194,7 +194,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     [Fact]
     public async Task A_failure_is_a_problem_without_any_middleware_of_the_service()
     {
-        await using var service = await TestService.StartAsync(_node, app => app.MapRaft());
+        await using var service = await TestService.StartAsync(_node, app => app.MapOpenRaft());
 
         using var answer = await service.Http.GetAsync("/raft/api/status?node=n9");
 
@@ -207,7 +207,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
         var builder = WebApplication.CreateSlimBuilder();
         await using var app = builder.Build();
 
-        var failure = Assert.Throws<InvalidOperationException>(() => app.MapRaft());
+        var failure = Assert.Throws<InvalidOperationException>(() => app.MapOpenRaft());
 
         Assert.Contains("AddRaftGroups", failure.Message, StringComparison.Ordinal);
     }

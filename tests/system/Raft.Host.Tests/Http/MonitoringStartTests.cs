@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Xunit;
@@ -24,7 +23,7 @@ public sealed class MonitoringStartTests
         await using var node = await TestNode.StartAsync(served: _ => other.Group);
         Assert.False(IsMonitored(node));
 
-        await using var service = await TestService.StartAsync(node, app => app.MapRaft());
+        await using var service = await TestService.StartAsync(node, app => app.MapOpenRaft());
 
         Assert.True(IsMonitored(node));
     }

@@ -7,21 +7,19 @@ using Xunit;
 
 namespace Raft.Host.Tests.Http;
 
-/// <summary><c>Token</c> and <c>LoopbackOnly</c> of <c>app.MapRaft()</c>.</summary>
+/// <summary>The token of <c>app.MapRaft()</c>.</summary>
 public sealed class OperatorAccessTests(SharedNode shared) : IClassFixture<SharedNode>
 {
     private const string Token = "0123456789abcdef0123456789abcdef";
 
     [Fact]
-    public async Task Every_route_of_the_API_needs_the_token()
+    public async Task By_default_every_route_of_the_API_needs_a_token()
     {
         await using var service = await TestService.StartAsync(shared.Node, app => app.MapRaft(configure: options =>
-        {
-            (options.Diagnostics, options.AllowChanges, options.IsKeyValueStore) = (true, true, true);
-            options.Token = Token;
-        }));
+            (options.Diagnostics, options.AllowChanges, options.IsKeyValueStore) = (true, true, true)));
         var routes = service.Routes
-            .Where(r => r.RoutePattern.RawText!.StartsWith("/raft/api", StringComparison.Ordinal)).ToArray();
+            .Where(r => r.RoutePattern.RawText!.StartsWith("/raft/api", StringComparison.Ordinal))
+            .Where(r => r.RoutePattern.RawText != "/raft/api/session").ToArray();
 
         Assert.Contains(routes, route => route.RoutePattern.RawText == "/raft/api/doctor");
         foreach (var route in routes)
@@ -55,25 +53,41 @@ public sealed class OperatorAccessTests(SharedNode shared) : IClassFixture<Share
     public void A_token_that_is_weak_or_does_not_fit_a_header_is_refused(string token) =>
         Assert.Throws<RaftConfigurationException>(() => new RaftEndpointOptions { Token = token });
 
-    [Theory]
-    [InlineData("127.0.0.1", "Accept", HttpStatusCode.OK)]
-    [InlineData("::ffff:127.0.0.1", "Accept", HttpStatusCode.OK)]
-    [InlineData("192.0.2.7", "Accept", HttpStatusCode.Forbidden)]
-    [InlineData("127.0.0.1", "X-Forwarded-For", HttpStatusCode.Forbidden)]
-    public async Task Without_a_token_the_API_can_be_kept_to_the_machine(string peer, string header, HttpStatusCode expected)
+    [Fact]
+    public async Task An_API_without_tokens_refuses_to_have_one()
+    {
+        await using var service = await TestService.StartAsync(shared.Node, app => Assert.Throws<RaftConfigurationException>(
+            () => app.MapRaft(configure: options => (options.RequireTokens, options.Token) = (false, Token))));
+    }
+
+    [Fact]
+    public async Task A_created_token_is_private_and_serves_all_APIs_of_the_application_and_their_login_links()
     {
         await using var service = await TestService.StartAsync(shared.Node, app =>
         {
-            app.Use((context, next) =>
-            {
-                context.Connection.RemoteIpAddress = IPAddress.Parse(peer);
-                return next(context);
-            });
-            app.MapRaft(configure: options => options.LoopbackOnly = true);
+            app.MapRaft();
+            app.MapGroup("/api/ops").MapRaft();
         });
 
-        using var answer = await service.SendAsync(HttpMethod.Get, "/raft/api/status", (header, "*/*"));
+        var session = await service.LogInAsync("/api/ops/raft", (await File.ReadAllTextAsync(service.TokenFile)).Trim());
 
-        Assert.Equal(expected, answer.StatusCode);
+        using var answer = await service.SendAsync(
+            HttpMethod.Get, "/api/ops/raft/api/status", ("Authorization", $"Bearer {session}"));
+        Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(service.TokenFile));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task The_command_line_gets_in_as_its_refusal_says()
+    {
+        await using var service = await TestService.StartAsync(shared.Node, app => app.MapRaft());
+        string[] link = ["token", "link", "--node", $"{service.Http.BaseAddress}raft"];
+
+        var refused = await RaftProcess.RunAsync(link);
+        var admitted = await RaftProcess.RunAsync(link, new() { ["RAFT_TOKEN_FILE"] = service.TokenFile });
+
+        Assert.Matches("Set RAFT_TOKEN_FILE .*operator/token", refused.Output);
+        Assert.Contains($"{service.Http.BaseAddress}raft/#login=", admitted.Output, StringComparison.Ordinal);
     }
 }

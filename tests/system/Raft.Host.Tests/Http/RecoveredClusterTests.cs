@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
@@ -73,7 +72,7 @@ public sealed class RecoveredClusterTests : IDisposable
             await next(context);
             if (HttpMethods.IsPut(context.Request.Method)) _answered.TrySetResult((HttpStatusCode)context.Response.StatusCode);
         });
-        app.MapRaft(configure: options => (options.AllowChanges, options.IsKeyValueStore) = (true, true));
+        app.MapOpenRaft(configure: options => (options.AllowChanges, options.IsKeyValueStore) = (true, true));
         await app.StartAsync();
         await new KeyValueClient(app.Services.GetRequiredService<RaftGroups>().GetClient("a")).GetAsync("key");
         return app;

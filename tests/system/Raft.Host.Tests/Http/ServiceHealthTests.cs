@@ -16,17 +16,26 @@ public sealed class ServiceHealthTests(SharedNode shared) : IClassFixture<Shared
     private readonly TestNode _node = shared.Node;
 
     [Fact]
-    public async Task A_health_endpoint_has_the_checks_of_its_tag_and_says_which_of_several_failed()
+    public async Task A_health_endpoint_has_the_checks_of_its_tag_and_tells_only_an_operator_what_they_say()
     {
-        await using var service = await TestService.StartAsync(_node, app => app.MapRaftHealthChecks(), services => services
-            .AddHealthChecks()
-            .AddCheck("disk", () => HealthCheckResult.Unhealthy("It is full."), ["ready"])
-            .AddCheck("database", () => HealthCheckResult.Unhealthy("It is away."), ["ready"])
-            .AddCheck("process", () => HealthCheckResult.Healthy(), ["liveness"]));
+        const string Token = "the-token-of-the-operators";
+        await using var service = await TestService.StartAsync(
+            _node,
+            app =>
+            {
+                app.MapRaftHealthChecks();
+                app.MapRaft(configure: options => options.Token = Token);
+            },
+            services => services.AddHealthChecks()
+                .AddCheck("disk", () => HealthCheckResult.Unhealthy("It is full."), ["ready"])
+                .AddCheck("database", () => HealthCheckResult.Unhealthy("It is away."), ["ready"])
+                .AddCheck("mail", () => HealthCheckResult.Degraded("No such user: ann@example.com"), ["liveness"]));
 
-        using var ready = await service.Http.GetAsync("/health/ready");
+        using var ready = await service.SendAsync(HttpMethod.Get, "/health/ready", ("Authorization", $"Bearer {Token}"));
+        using var ofStranger = await service.SendAsync(HttpMethod.Get, "/health/ready", ("Authorization", "Bearer guess"));
 
-        Assert.Equal("live", (await service.GetJsonAsync("/health/live")).GetProperty("status").GetString());
+        Assert.Equal("""{"status":"live"}""", (await service.Http.GetStringAsync("/health/live")).Trim());
+        Assert.Equal("Only a request with a token gets the reasons.", await Problems.DetailOf(ofStranger, 503));
         Assert.Equal("disk: It is full. database: It is away.", await Problems.DetailOf(ready, 503));
         Assert.Equal(TimeSpan.FromSeconds(1), ready.Headers.RetryAfter?.Delta);
     }

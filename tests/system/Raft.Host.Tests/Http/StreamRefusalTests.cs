@@ -74,7 +74,7 @@ public sealed class StreamRefusalTests(SharedNode shared) : IClassFixture<Shared
     public async Task A_service_sets_the_limit_of_its_watches_in_its_options()
     {
         await using var service = await TestService.StartAsync(
-            shared.Node, app => app.MapRaft("/raft", options => (options.IsKeyValueStore, options.MaxWatches) = (true, 1)));
+            shared.Node, app => app.MapOpenRaft("/raft", options => (options.IsKeyValueStore, options.MaxWatches) = (true, 1)));
         await using var first = await EventStream.OpenAsync(service.Http, "/raft", "changes");
 
         using var refused = await service.Http.GetAsync("/raft/api/changes");
@@ -107,7 +107,7 @@ public sealed class StreamRefusalTests(SharedNode shared) : IClassFixture<Shared
         WebApplication app = null!;
         await using var service = await TestService.StartAsync(
             shared.Node,
-            built => (app = built).MapRaft("/raft", options => options.IsKeyValueStore = true),
+            built => (app = built).MapOpenRaft("/raft", options => options.IsKeyValueStore = true),
             services => services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan));
         var from = await shared.Node.PutAsync("/api/kv/big", "x");
         for (var i = 0; i < 30; i++) await shared.Node.PutAsync("/api/kv/big", new string('x', ApiLimits.MaxValueBytes));

@@ -10,7 +10,9 @@ namespace Raft.Host.Tests.Inspection;
 /// <summary>The files that only <c>-p:WithPbm=true</c> compiles into the programs, against stand-ins of Petabridge.Cmd.</summary>
 public sealed class PbmAdapterTests : IClassFixture<SharedNode>, IDisposable
 {
-    private readonly ActorSystem _system = ActorSystem.Create("pbm", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+    private const string Quiet = "akka { loglevel = OFF, stdout-loglevel = OFF }";
+
+    private readonly ActorSystem _system = ActorSystem.Create("pbm", $"{Quiet}\npetabridge.cmd.enabled = on");
     private readonly TestNode _node;
 
     public PbmAdapterTests(SharedNode shared)
@@ -28,6 +30,16 @@ public sealed class PbmAdapterTests : IClassFixture<SharedNode>, IDisposable
 
         Assert.True(server.IsStarted);
         Assert.Equal(["raft", "cluster", "remote"], server.Palettes.Select(palette => palette.Commands.ModuleName));
+    }
+
+    [Fact]
+    public void The_server_does_not_listen_unless_it_is_enabled()
+    {
+        using var usual = ActorSystem.Create("pbm", Quiet);
+
+        RaftTools.Start(usual, _node.Group, _node.Client);
+
+        Assert.False(PetabridgeCmd.Get(usual).IsStarted);
     }
 
     [Theory]

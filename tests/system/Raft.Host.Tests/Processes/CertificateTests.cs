@@ -55,7 +55,7 @@ public sealed class CertificateTests : IDisposable
     {
         var root = OnAllAddresses("RAFT_CERTS", _data.File("certs"));
         (root["RAFT_HTTP"], root["RAFT_HTTP_MONITORING"]) = ($"0.0.0.0:{_port}", $"127.0.0.1:{_port + 2}");
-        root["RAFT_NODE"] = $"https://127.0.0.1:{_port}";
+        (root["RAFT_NODE"], root["RAFT_REQUIRE_TOKENS"]) = ($"https://127.0.0.1:{_port}", "");
         await SaysAsync("cert init", root, 0, "root-token");
         await SaysAsync("cert node n1", root, 0, "Created");
         Dictionary<string, string> ann = new(root);

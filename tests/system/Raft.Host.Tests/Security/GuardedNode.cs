@@ -20,7 +20,7 @@ internal sealed class GuardedNode(TestNode node, TempFolder certificates, string
         var certificates = new TempFolder();
         var folder = new CertificateFolder(certificates.Path);
         folder.InitRootToken();
-        var options = new ApiOptions { Security = (security ?? new()) with { RequiresTokens = true, Folder = folder } };
+        var options = new ApiOptions { Security = (security ?? new()) with { RequiresTokens = true, Root = new(null, folder) } };
         var node = await TestNode.StartAsync(members, overrides, options: options with { Time = time ?? options.Time });
         if (members.Length == 0) await new Actors.Clients.KeyValueClient(node.Client).GetAsync("any");
         return new GuardedNode(node, certificates, folder.ReadRootToken()!);

@@ -41,7 +41,7 @@ internal sealed class HttpsNode : IAsyncDisposable
         options ??= new() { Security = new() { HasStatusView = true } };
         options = options with
         {
-            Security = options.Security with { HasHttps = true, RequiresTokens = true, Folder = folder },
+            Security = options.Security with { HasHttps = true, RequiresTokens = true, Root = new(null, folder) },
             Credentials = PeerSecurity.Automatic(certificates.Path).CredentialsOf(new PeerName("raft", PeerKind.Node, "n1")),
         };
         var node = await TestNode.StartAsync(members, overrides, options: options);

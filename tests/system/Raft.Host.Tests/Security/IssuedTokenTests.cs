@@ -43,12 +43,26 @@ public sealed class IssuedTokenTests : IDisposable
     }
 
     [Fact]
-    public async Task Tokens_need_a_store_and_a_root_token_and_a_read_only_api_creates_none()
+    public async Task The_session_of_a_login_link_ends_with_the_token_that_asked_for_the_link()
+    {
+        await using var node = await TestNode.StartAsync(stateMachine: () => new KeyValueStore());
+        await using var service = await TestService.StartAsync(node, app => app.MapRaft("/store", Issue));
+        _api = $"{service.Http.BaseAddress}store/api";
+        var session = await service.LogInAsync("/store", await CreateAsync(new { name = "ann", role = "admin" }));
+        Assert.Equal("200", await StatusesAsync(session, "GET tokens"));
+
+        Assert.Equal("204", await StatusesAsync(Root, "DELETE tokens/ann"));
+
+        Assert.Equal("401", await StatusesAsync(session, "GET tokens"));
+    }
+
+    [Fact]
+    public async Task Tokens_need_a_store_and_an_api_that_requires_them_and_a_read_only_api_creates_none()
     {
         await using var node = await TestNode.StartAsync();
         await using var service = await TestService.StartAsync(node, app =>
         {
-            Assert.Throws<RaftConfigurationException>(() => app.MapRaft("/a", o => o.IssueTokens = o.IsKeyValueStore = true));
+            Assert.Throws<RaftConfigurationException>(() => app.MapOpenRaft("/a", o => o.IssueTokens = o.IsKeyValueStore = true));
             Assert.Throws<RaftConfigurationException>(() => app.MapRaft("/b", o => (o.IssueTokens, o.Token) = (true, Root)));
             app.MapRaft("/c", o => (o.IssueTokens, o.IsKeyValueStore, o.Token) = (true, true, Root));
         });

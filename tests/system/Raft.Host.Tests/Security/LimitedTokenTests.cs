@@ -39,10 +39,12 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
         Assert.Equal(
             [
                 "DELETE /api/kv 400", "DELETE /api/kv/{**key} 403", "DELETE /api/leases/{id} 404",
-                "DELETE /api/locks/{**name} 400", "GET / 200", "GET /api/changes 403", "GET /api/holders/{**name} 403",
+                "DELETE /api/locks/{**name} 400", "DELETE /api/session 204",
+                "GET / 200", "GET /api/changes 403", "GET /api/holders/{**name} 403",
                 "GET /api/kv 403", "GET /api/kv/{**key} 403", "GET /api/leases 200", "GET /api/leases/{id} 404",
                 "GET /api/locks 403", "GET /api/locks/{**name} 403", "GET /api/whoami 200", "GET /health/live 200",
                 "GET /health/ready 200", "GET /openapi.json 200", "POST /api/leases 400", "POST /api/leases/{id}/keep-alive 404",
+                "POST /api/session 400",
                 "POST /api/txn 200", "PUT /api/holders/{**name} 400", "PUT /api/kv/{**key} 403", "PUT /api/locks/{**name} 400",
             ],
             admitted.Where(line => !line.StartsWith("GET /page/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));

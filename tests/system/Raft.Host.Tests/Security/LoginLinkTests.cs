@@ -75,12 +75,14 @@ public sealed class LoginLinkTests
     }
 
     [Fact]
-    public async Task A_server_without_HTTPS_has_no_links()
+    public async Task The_link_of_a_server_without_HTTPS_has_none_either()
     {
         await using var node = await GuardedNode.StartAsync();
 
-        Assert.Equal(404, await node.StatusAsync(node.Root, "POST /api/login-links"));
-        Assert.Equal(404, await node.StatusAsync(null, "POST /api/session"));
+        var url = (await node.JsonAsync(node.Root, "POST /api/login-links")).GetProperty("url").GetString()!;
+
+        Assert.StartsWith($"{node.Node.Url}#login=", url, StringComparison.Ordinal);
+        Assert.Equal(200, await node.StatusAsync(null, "POST /api/session", new { code = CodeOf(url) }));
     }
 
     [Fact]
@@ -113,22 +115,24 @@ public sealed class LoginLinkTests
     [InlineData("STATUS_VIEW=1 HTTP_PUBLISHED=9000", "http://localhost:9000/ https://localhost:9000/#login=")]
     [InlineData("HTTP_PUBLISHED=0.0.0.0:9000", "https://localhost:9000/ https://localhost:9000/#login=")]
     [InlineData("HTTP_PUBLISHED=a.example:443 API_BASE_PATH=/r", "https://a.example:443/r/ https://a.example:443/r/#login=")]
-    [InlineData("LOGIN_LINK=0", "https://localhost:8080/ https://localhost:8080/")]
     [InlineData("CERTS=without-root-token", "https://localhost:8080/ https://localhost:8080/")]
-    [InlineData("HTTPS=0 STATUS_VIEW=1", "http://localhost:8080/")]
-    public void A_gateway_prints_its_published_address_and_a_link(string variables, string urls)
+    [InlineData("HTTPS=0 STATUS_VIEW=1", "http://localhost:8080/ http://localhost:8080/#login=")]
+    [InlineData("HTTPS=0 REQUIRE_TOKENS=0", "http://localhost:8080/")]
+    public void A_gateway_prints_its_published_address_and_on_a_terminal_a_link(string variables, string urls)
     {
         using var certificates = new TempFolder();
         new CertificateFolder(certificates.Path).InitRootToken();
+        var options = Read(variables, certificates.Path);
+        string UrlsOf(bool isTerminal) => string.Join(' ', Regex.Matches(
+            string.Join('\n', Greeting.Lines(options.Api with { Logins = new(_clock) }, options.Http, isTerminal)),
+            @"https?://[^\s=]+=?").Select(url => url.Value));
 
-        var lines = string.Join('\n', GatewayGreeting.Lines(Read(variables, certificates.Path), 8080, new Logins(_clock)));
-
-        Assert.Equal(urls, string.Join(' ', Regex.Matches(lines, @"https?://[^\s=]+=?").Select(url => url.Value)));
+        Assert.Equal(urls, UrlsOf(isTerminal: true));
+        Assert.Equal(urls.Replace("#login=", "", StringComparison.Ordinal), UrlsOf(isTerminal: false));
     }
 
     [Theory]
     [InlineData("STATUS_VIEW=sure", "RAFT_STATUS_VIEW: 'sure'")]
-    [InlineData("LOGIN_LINK=never", "RAFT_LOGIN_LINK: 'never'")]
     [InlineData("HTTP_PUBLISHED=70000", "RAFT_HTTP_PUBLISHED: '70000'")]
     public void A_bad_variable_is_named(string variables, string why) =>
         Assert.StartsWith(why, Assert.Throws<BadVariableException>(() => Read(variables, "c")).Message, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ namespace Raft.Host.Tests.Security;
 public sealed class TokenTests
 {
     [Fact]
-    public async Task Without_a_token_only_pages_and_health_answer()
+    public async Task Without_a_token_only_pages_logins_and_health_answer()
     {
         await using var node = await GuardedNode.StartAsync();
         var open = new List<string>();
@@ -28,7 +28,7 @@ public sealed class TokenTests
         }
 
         Assert.Equal(
-            ["/", "/health/live", "/health/ready", "/openapi.json"],
+            ["/", "/api/session", "/api/session", "/health/live", "/health/ready", "/openapi.json"],
             open.Where(path => !path.StartsWith("/page/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         Assert.Equal(401, await node.StatusAsync(null, "HEAD /API/Status/"));
         Assert.Equal(401, await node.StatusAsync(TokenSecret.New(), "GET /api/status"));
@@ -96,14 +96,36 @@ public sealed class TokenTests
         Assert.Contains("HTTP/1.1 401", await answers.ReadToEndAsync(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_receipt_does_not_show_the_audit_trail_to_a_reader()
+    [Theory]
+    [InlineData("read", "200 403 403 410 200")]
+    [InlineData("write", "200 403 403 410 200")]
+    [InlineData("admin", "200 200 409 200 200")]
+    public async Task Only_an_administrator_sees_a_value_that_was_deleted_before_the_token_existed(string role, string statuses)
     {
         await using var node = await GuardedNode.StartAsync();
-        var token = await node.CreateAsync("ann", "read");
-        var record = (await TestNode.JsonOf(await node.SendAsync(node.Root, "GET /api/audit"))).GetProperty("records")[0];
+        var put = (await node.JsonAsync(node.Root, "PUT /api/kv/pin", "4711")).GetProperty("index").GetInt64();
+        await node.StatusAsync(node.Root, "DELETE /api/kv/pin");
+        var token = await node.CreateAsync("ann", role);
+        var later = (await node.JsonAsync(node.Root, "PUT /api/kv/colour", "red")).GetProperty("index").GetInt64();
 
-        Assert.Equal(403, await node.StatusAsync(token, $"GET /api/receipts/{record.GetProperty("index")}"));
+        var found = new List<int>();
+        string[] paths =
+            ["log?values=false", "log?values=true", $"receipts/{put}", $"changes?after={put - 1}", $"changes?after={later - 1}"];
+        foreach (var path in paths) found.Add(await node.StatusAsync(token, $"GET /api/{path}"));
+
+        Assert.Equal(statuses, string.Join(' ', found));
+    }
+
+    [Fact]
+    public async Task Health_gives_its_reasons_only_for_a_token()
+    {
+        await using var node = await GuardedNode.StartAsync(members: ", \"n2=127.0.0.1:1\"");
+        async Task<string?> DetailAsync(string? token) =>
+            await Problems.DetailOf(await node.SendAsync(token, "GET /health/ready"), 503);
+
+        Assert.Contains("n1", await DetailAsync(node.Root), StringComparison.Ordinal);
+        Assert.Equal("Only a request with a token gets the reasons.", await DetailAsync(null));
+        Assert.Equal("Only a request with a token gets the reasons.", await DetailAsync("mistyped"));
     }
 
     [Fact]
@@ -115,7 +137,7 @@ public sealed class TokenTests
         Assert.Null(await other.FindAsync(TokenSecret.New(), mayBeStale: false));
 
         var token = await node.CreateAsync("ann", "write");
-        Assert.Equal(new Caller("ann", Role.Write), await other.FindAsync(token, mayBeStale: false));
+        Assert.True(await other.FindAsync(token, mayBeStale: false) is { Name: "ann", Role: Role.Write });
 
         await node.StatusAsync(node.Root, "DELETE /api/tokens/ann");
         clock.Advance(TokenCache.MaxAge);

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -146,9 +145,9 @@ internal sealed class Shop : IAsyncDisposable
                 MoreActors(actors);
             })));
         var app = builder.Build();
-        app.MapRaft("/raft", options => options.AllGroups = options.Diagnostics = options.AllowChanges = true);
-        app.MapRaft("/one", options => (options.Group, options.AllowChanges) = ("tills-0", true));
-        app.MapRaft("/plain", options => options.AllGroups = true);
+        app.MapOpenRaft("/raft", options => options.AllGroups = options.Diagnostics = options.AllowChanges = true);
+        app.MapOpenRaft("/one", options => (options.Group, options.AllowChanges) = ("tills-0", true));
+        app.MapOpenRaft("/plain", options => options.AllGroups = true);
         return app;
     }
 }

@@ -4,7 +4,10 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.AspNetCore;
 using Raft.Hosting.Tests.Typed;
 
 namespace Raft.Hosting.Tests.Hosts;
@@ -16,6 +19,8 @@ public sealed class AccessTests : IDisposable
     private readonly TempFolder _root = new();
     private readonly LogLines _log = new();
 
+    private string TokenFile => Path.Combine(_root.Path, "data", "operator", "token");
+
     public void Dispose()
     {
         _log.Dispose();
@@ -23,59 +28,104 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_token_every_sign_of_a_proxy_is_refused_and_the_operator_is_warned()
+    public async Task A_service_creates_a_token_that_outlasts_a_restart_and_logs_only_its_file()
     {
-        await using var service = await Service.StartAsync(Builder().Build());
-        await service.Actors.Get<ICounter>("a").Add(1);
-        (string Name, string Value)[] signs =
-        [
-            ("X-Forwarded-Proto", "https"), ("X-Real-IP", "203.0.113.7"), ("Via", "1.1 proxy"), ("Forwarded", "for=x"),
-            ("Referer", "https://shop.example.com/raft/"), ("Origin", "https://shop.example.com"),
-        ];
+        await (await Service.StartAsync(Builder("Production").Build())).DisposeAsync();
+        var token = (await File.ReadAllTextAsync(TokenFile)).Trim();
 
-        foreach (var (name, value) in signs)
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Get, Route) { Headers = { { name, value } } };
-            Assert.Equal((name, HttpStatusCode.Forbidden), (name, (await service.Http.SendAsync(request)).StatusCode));
-        }
+        var (service, printed) = await StartPrintingAsync(Builder("Production"));
+        await using var running = service;
 
-        using var old = new HttpRequestMessage(HttpMethod.Get, Route) { Version = HttpVersion.Version10 };
-        Assert.Equal(HttpStatusCode.Forbidden, (await service.Http.SendAsync(old)).StatusCode);
-        Assert.Equal(HttpStatusCode.OK, (await service.Http.GetAsync(Route)).StatusCode);
-        Assert.StartsWith("Raft.Hosting: ", await _log.WithAsync("has no token"), StringComparison.Ordinal);
-        Assert.Contains("has no token", await service.Http.GetStringAsync("/raft/api/doctor"), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, token));
+        Assert.Contains("POST snapshot", await service.Http.GetStringAsync("/raft/"), StringComparison.Ordinal);
+        Assert.Contains("RAFT_TOKEN_FILE", await _log.WithAsync(TokenFile), StringComparison.Ordinal);
+        Assert.DoesNotContain($"{service.Http.BaseAddress}", printed, StringComparison.Ordinal);
+        Assert.DoesNotContain(_log.All, line => Regex.IsMatch(line, $"{token}|#login="));
     }
 
     [Fact]
-    public async Task A_created_token_outlasts_a_restart_and_its_link_logs_in_once()
+    public async Task In_Development_the_console_and_no_logger_gets_a_link_that_logs_in_once()
     {
-        await (await Service.StartAsync(Builder("Api:CreateToken=true").Build())).DisposeAsync();
-        var token = (await File.ReadAllTextAsync(Path.Combine(_root.Path, "data", "operator", "token"))).Trim();
-        await using var service = await Service.StartAsync(Builder("Api:CreateToken=true").Build());
-        var line = await _log.WithAsync($"{service.Http.BaseAddress}raft/");
-        var code = new { code = Regex.Match(line, @"#\w+=(\S+)").Groups[1].Value };
+        var (service, printed) = await StartPrintingAsync(Builder("Development"));
+        await using var running = service;
+        var code = new { code = Regex.Match(printed, $@"{service.Http.BaseAddress}raft/#login=(\S+)").Groups[1].Value };
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
 
         using var first = await service.Http.PostAsJsonAsync("/raft/api/session", code);
         using var second = await service.Http.PostAsJsonAsync("/raft/api/session", code);
 
         var session = (await first.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("token").GetString();
         Assert.Equal(HttpStatusCode.Forbidden, second.StatusCode);
-        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, token));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, session));
-        Assert.DoesNotContain(_log.All, one => one.Contains(token, StringComparison.Ordinal));
+        Assert.DoesNotContain(_log.All, line => line.Contains(code.code, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_API_that_is_opened_changes_nothing_and_gets_no_token()
+    {
+        await using var service = await Service.StartAsync(Builder("Production", "Api:RequireTokens=false").Build());
+
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, token: null));
+        Assert.DoesNotContain("POST snapshot", await service.Http.GetStringAsync("/raft/"), StringComparison.Ordinal);
+        Assert.False(File.Exists(TokenFile));
+    }
+
+    [Fact]
+    public async Task Health_quotes_the_application_only_to_its_operators()
+    {
+        var builder = Builder("Production");
+        builder.Services.AddHealthChecks().AddCheck("mail", () => HealthCheckResult.Unhealthy("ann@example.com"), ["liveness"]);
+        await using var service = await Service.StartAsync(builder.Build());
+
+        using var ofOperator = await service.Http.GetAsync("/health/live");
+        service.Http.DefaultRequestHeaders.Authorization = null;
+        using var ofStranger = await service.Http.GetAsync("/health/live");
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, ofStranger.StatusCode);
+        Assert.Contains("ann@", await ofOperator.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain("ann@", await ofStranger.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_API_that_the_application_maps_itself_has_the_token_of_the_settings()
+    {
+        const string Token = "the-token-of-the-operators";
+        var app = Builder("Production", "Api:Path=off", $"Api:Token={Token}").Build();
+        app.MapRaft(configure: options => (options.AllGroups, options.Actors) = (true, "actors"));
+        await using var service = await Service.StartAsync(app);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, Token));
     }
 
     [Fact]
     public async Task A_token_counts_although_its_source_is_added_after_the_call()
     {
         const string Token = "the-token-from-a-late-source";
-        var builder = Builder();
+        var builder = Builder("Production");
         builder.Configuration.AddInMemoryCollection([new("Raft:Api:Token", Token)]);
         await using var service = await Service.StartAsync(builder.Build());
 
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, Token));
+    }
+
+    /// <summary>Also returns the console's output during the start, in which other tests may have lines.</summary>
+    private static async Task<(Service Service, string Printed)> StartPrintingAsync(WebApplicationBuilder builder)
+    {
+        var (usual, printed) = (Console.Out, new StringWriter());
+        Console.SetOut(printed);
+        var synchronized = Console.Out;
+        try
+        {
+            var service = await Service.StartAsync(builder.Build());
+            lock (synchronized) return (service, printed.ToString());
+        }
+        finally
+        {
+            Console.SetOut(usual);
+        }
     }
 
     private static async Task<HttpStatusCode> StatusAsync(Service service, string? token)
@@ -85,9 +135,9 @@ public sealed class AccessTests : IDisposable
         return response.StatusCode;
     }
 
-    private WebApplicationBuilder Builder(params string[] settings)
+    private WebApplicationBuilder Builder(string environment, params string[] settings)
     {
-        var builder = Service.Builder(_root, "Production", settings);
+        var builder = Service.Builder(_root, environment, settings);
         builder.Logging.AddProvider(_log);
         return builder.UseRaft(raft => raft.AddActors(actors => actors.Add<Counter>()));
     }

@@ -105,7 +105,7 @@ public sealed class GuestTests : IDisposable
     [Fact]
     public async Task Every_folder_of_a_node_ignores_itself_in_git()
     {
-        await using var service = await Service.StartAsync(Builder("Api:CreateToken=true").Build());
+        await using var service = await Service.StartAsync(Builder().Build());
 
         var folders = Directory.GetDirectories(Path.Combine(_root.Path, "data"));
 

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Raft.Hosting.Settings;
 
 namespace Raft.Hosting.Tests.Hosts;
 
@@ -14,7 +15,12 @@ internal sealed class Service(WebApplication app) : IAsyncDisposable
 
     public IActorClient Actors => Get<IActorClient>();
 
-    public HttpClient Http { get; } = new() { BaseAddress = new Uri(app.Urls.Single()) };
+    /// <summary>Sends the token that the service has created, if there is one.</summary>
+    public HttpClient Http { get; } = new()
+    {
+        BaseAddress = new Uri(app.Urls.Single()),
+        DefaultRequestHeaders = { Authorization = CreatedToken(app) is { } token ? new("Bearer", token) : null },
+    };
 
     /// <summary>Returns a builder whose section <c>Raft</c> has some settings, each as <c>KEY=VALUE</c>.</summary>
     public static WebApplicationBuilder Builder(TempFolder root, string environment, params string[] settings)
@@ -36,6 +42,11 @@ internal sealed class Service(WebApplication app) : IAsyncDisposable
         await app.StartAsync();
         return new Service(app);
     }
+
+    private static string? CreatedToken(WebApplication app) =>
+        Path.Combine(BuiltSettings.Of(app.Services).Data, "operator", "token") is var file && File.Exists(file)
+            ? File.ReadAllText(file).Trim()
+            : null;
 
     public T Get<T>()
         where T : notnull => app.Services.GetRequiredService<T>();

@@ -63,8 +63,6 @@ public sealed class ServiceTests : IDisposable
         Assert.Contains("<html", await service.Http.GetStringAsync("/raft"), StringComparison.Ordinal);
         Assert.Contains("Counter", await service.Http.GetStringAsync("/raft/api/kinds"), StringComparison.Ordinal);
         await service.Http.GetStringAsync("/health/live");
-        service.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "203.0.113.7");
-        Assert.Equal(HttpStatusCode.Forbidden, (await service.Http.GetAsync("/raft/api/kinds")).StatusCode);
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]

@@ -26,7 +26,8 @@ public sealed class SettingsTests
     [InlineData("Tls=false Certificates=certs", "Raft:Tls is off, but Raft:Certificates is set; remove one.")]
     [InlineData("Actors:HandlerTimeout=30", "Raft:Actors:HandlerTimeout is '30'; it must be a duration with its unit")]
     [InlineData("Api:Path=/", "Raft:Api:Path is '/'; it must be a path such as /raft, or off.")]
-    [InlineData("Api:Token= Api:AllowChanges=true", "Raft:Api:Token is empty, and Raft:Api:AllowChanges is on.")]
+    [InlineData("Api:CreateToken=true", "Raft:Api:CreateToken is no longer a setting")]
+    [InlineData("Api:RequireTokens=false Api:Token=the-token-of-the-operators", "Raft:Api:RequireTokens is off, but")]
     [InlineData("Api:Hosts=shop.example.com/raft", "Raft:Api:Hosts has 'shop.example.com/raft'; use host names")]
     [InlineData("Api:Token=${OPERATOR_TOKEN_FROM_THE_VAULT}", "Raft:Api:Token is a placeholder that nothing has replaced.")]
     [InlineData("Data=store\t#checked", "Raft:Data is wrong: ")]
@@ -106,7 +107,7 @@ public sealed class SettingsTests
 
     [Fact]
     public void An_option_without_a_value_is_refused() =>
-        Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:CreateToken"]));
+        Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:IssueTokens"]));
 
     [Theory]
     [InlineData("RAFT_NODE_ID", "Raft__NodeId")]

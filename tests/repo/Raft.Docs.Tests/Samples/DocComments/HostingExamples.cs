@@ -64,7 +64,7 @@ internal static class HostingExamples
         var app = builder.Build();
         app.MapPost("/orders", ([FromKeyedServices("orders")] IRaftClient client) => client.ProposeAsync(command));
 
-        app.MapRaft("/raft", options => options.AllowChanges = true).RequireAuthorization("operators");
+        app.MapRaft("/raft", options => options.RequireTokens = false).RequireAuthorization("operators");
     }
 
     public static async Task AtRunTimeAsync(ActorSystem system, byte[] command)

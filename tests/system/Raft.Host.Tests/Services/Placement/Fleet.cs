@@ -168,7 +168,7 @@ internal sealed class Fleet : IAsyncDisposable
         });
         Services(builder.Services);
         var app = builder.Build();
-        app.MapRaft("/raft", options =>
+        app.MapOpenRaft("/raft", options =>
             (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, Name));
         app.MapRaftHealthChecks();
         Map(app);

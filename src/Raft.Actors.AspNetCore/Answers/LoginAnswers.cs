@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Raft.Host.Answers;
+namespace Raft.Actors.AspNetCore.Answers;
 
 /// <summary>A login link that was just created.</summary>
 internal sealed record LoginLinkAnswer(

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
-using Raft.Actors.AspNetCore.Access;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Host.Answers;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>The documentation of <see cref="LoginRoutes"/>.</summary>
 internal static class LoginDocument
