@@ -12,10 +12,6 @@ internal interface IStateCodec : IRaftCodec
     /// <exception cref="FormatException">The bytes are no such state.</exception>
     T ReadState<T>(ReadOnlyMemory<byte> bytes, out object? unknown);
 
-    /// <summary>Checks a state that was read from bytes which another build may have written.</summary>
-    /// <exception cref="ActorDefinitionException">Entries of a set or a dictionary have become one.</exception>
-    void RequireWhole<T>(ReadOnlyMemory<byte> bytes, T state);
-
     /// <summary>Writes a state, with what <see cref="ReadState"/> did not know of its predecessor.</summary>
     /// <exception cref="ActorDefinitionException">It would not be read as it was written.</exception>
     ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown);

@@ -241,8 +241,6 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         (Own, _unknownMembers) = codec is IStateCodec states
             ? (states.ReadState<TState>(state, out var unknown), unknown)
             : (codec.Read<TState>(new ReadOnlySequence<byte>(state)), null);
-        // This build has written all states of the object but its first.
-        if (_stored is null) (codec as IStateCodec)?.RequireWhole(state, _state);
         _stored ??= new StoredState(codec, state);
     }
 

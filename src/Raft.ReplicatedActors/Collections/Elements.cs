@@ -120,7 +120,7 @@ internal sealed class Elements<T>(string keys)
             return true;
         }
 
-        var isReading = RowScopes.IsStoring && RowScopes.Current is { KeepsChanges: false };
+        var isReading = RowScopes.IsStoring && RowScopes.Current is not { KeepsChanges: true };
         if (!RowScopes.IsStoring || (isReading && _handle is null)) return false;
         if (Count == 0) Clear();
         else if (isReading) json.WriteStringValue((_handle!.Value with { Count = Count }).ToString());

@@ -9,7 +9,7 @@ internal static class RowScopes
     [ThreadStatic]
     private static (IRowScope? Scope, bool IsStoring) _entered;
 
-    public static IRowScope? Current => _entered.Scope ?? (RunningHandler.Current as IHasRows)?.Rows;
+    public static IRowScope? Current => _entered.Scope ?? (IsStoring ? null : (RunningHandler.Current as IHasRows)?.Rows);
 
     /// <summary>Whether this thread writes a state with handles. Anywhere else, JSON has the elements of a collection.</summary>
     public static bool IsStoring => _entered.IsStoring;
@@ -17,11 +17,14 @@ internal static class RowScopes
     /// <summary>Whether this thread reads or writes a state, instead of running a handler.</summary>
     public static bool IsEntered => _entered.Scope is not null;
 
-    public static Entered Enter(IRowScope scope, bool isStoring = false)
+    public static Entered Enter(IRowScope? scope, bool isStoring = false)
     {
         (var outer, _entered) = (_entered, (scope, isStoring));
         return new Entered(outer);
     }
+
+    /// <summary>Lets a state be read and written again with its handles as they are, and without any rows.</summary>
+    public static Entered EnterNone() => Enter(scope: null, isStoring: true);
 
     public readonly struct Entered((IRowScope? Scope, bool IsStoring) outer) : IDisposable
     {

@@ -113,6 +113,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape, IEnumerable<string> kept)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
+        if (shape.WriteBack?.FindChange(given) is { } why) throw new FormatException($"Its state would be misread: {why}.");
         var holder = _versions.Hold(given, shape.Id, ShapeHistory.Empty);
         if (holder.CurrentState is null && !holder.MayBeNullIn(kind.Actor)) throw new FormatException("Its state is null.");
         if (UnknownIn(holder).Except(kept).FirstOrDefault() is { } unknown)

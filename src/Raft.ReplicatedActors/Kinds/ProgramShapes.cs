@@ -47,7 +47,11 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
     /// <summary>Returns a shape of the program or of one of its groups; null if there is none with this id.</summary>
     public NamedShape? Find(ulong id) => _known.GetValueOrDefault(id);
 
-    public NamedShape Learn(NamedShape shape) => _known.GetOrAdd(shape.Id, shape);
+    public NamedShape Learn(NamedShape shape)
+    {
+        _known.TryAdd(shape.Id, shape);
+        return shape;
+    }
 
     /// <summary>Gives a message the id of its shape.</summary>
     public Call AddId(Call call)

@@ -16,14 +16,18 @@ internal sealed class Comparison
     private readonly List<string> _unread = [];
     private readonly List<(Place Place, string Name)> _removed = [];
     private readonly List<(Place Place, string Name)> _added = [];
+    private readonly HashSet<(Reading Reading, string Name)> _renamed = [];
     private readonly Reading _root;
     private readonly bool _isSafe;
+    private readonly bool _isCall;
 
     /// <param name="stored">The shape that wrote.</param>
     /// <param name="current">The shape that reads.</param>
     /// <param name="history">Other shapes that the data of this name has had, the oldest first.</param>
-    public Comparison(Shape stored, Shape current, IEnumerable<OtherShape> history)
+    /// <param name="isCall">Whether the values are acted on, so that none of their members may be ignored.</param>
+    public Comparison(Shape stored, Shape current, IEnumerable<OtherShape> history, bool isCall = false)
     {
+        _isCall = isCall;
         Other[] others = [.. history.Select(other => new Other(TypeInShape.RootOf(other.Shape), other))];
         var root = new Place(TypeInShape.RootOf(stored), TypeInShape.RootOf(current), current.Root, others);
         _root = Add(root);
@@ -33,11 +37,13 @@ internal sealed class Comparison
         if (TupleNames.Between(current.Root, names, current.Tuples, owner: null) is { } why)
             Note(root with { Reading = _root }, new Misreading(why, IsPresent));
         NoteRemovals();
+        _removed.ForEach(one => NoteUnread(one.Place, one.Name));
         _isSafe = _readings.Values.All(reading => reading.Misreadings.Count == 0);
         _readings.Clear();
         HasAdditions = _added.Count > 0;
         _removed.Clear();
         _added.Clear();
+        _renamed.Clear();
     }
 
     /// <summary>What would be misread wherever a value has it, as clauses.</summary>
@@ -46,7 +52,7 @@ internal sealed class Comparison
     /// <summary>The stored members that the reading type lacks, each with the name of that type.</summary>
     public IReadOnlyList<string> Unread => _unread;
 
-    /// <summary>Why a member may have been renamed, as a clause; null if the program has left no doubt.</summary>
+    /// <summary>Why a member may have been renamed, moved or reversed, as a clause; null if there is no doubt.</summary>
     public string? OpenRename { get; private set; }
 
     /// <summary>Whether the reading type has a member that the stored one lacks, at any place.</summary>
@@ -66,6 +72,11 @@ internal sealed class Comparison
             return _reasons.FirstOrDefault();
         }
     }
+
+    /// <summary>Returns the clause for a member of a call that the reading type lacks.</summary>
+    public static string Lacks(string owner, string member) =>
+        $"{owner} has no {member} in this build (if it is new, pass it once all nodes have it; if it is given up, put "
+        + $"[FormerMember(\"{member}\")] on {owner})";
 
     private static bool IsPresent(JsonElement value) => value.ValueKind != JsonValueKind.Null;
 
@@ -92,9 +103,13 @@ internal sealed class Comparison
         return reading;
     }
 
-    private Reading? Add(Place outer, Func<TypeInShape, TypeInShape?> step, string label) =>
+    private Reading? Add(Place outer, Func<TypeInShape, TypeInShape?> step, string label, bool isDerived = false) =>
         (step(outer.Stored), step(outer.Current)) is ({ } stored, { } current)
-            ? Add(new Place(stored, current, label, outer.OthersAt(step)) { IsGuessed = outer.IsGuessed })
+            ? Add(new Place(stored, current, label, outer.OthersAt(step))
+            {
+                IsGuessed = outer.IsGuessed,
+                Declared = isDerived ? (outer.Stored, outer.Current) : null,
+            })
             : null;
 
     private void Note(Place place, params IEnumerable<Misreading> found)
@@ -133,6 +148,7 @@ internal sealed class Comparison
             case ({ Members: not null }, { Members: not null }): CompareObjects(place); break;
             case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:
                 if (now.Unique && !was.Unique) Note(place, Retyped(place, HasDuplicates));
+                CompareDirection(place);
                 if (was.Rows && now.Rows && OrderOf(was.Keys) != OrderOf(now.Keys))
                     Note(place, Retyped(place, value => value.ValueKind == JsonValueKind.String));
                 place.Reading.Keys = Add(place, type => type.Keys, $"a key of {place.Subject}");
@@ -140,6 +156,23 @@ internal sealed class Comparison
                 break;
             default: Note(place, Retyped(place, IsPresent)); break;
         }
+    }
+
+    /// <summary>A stack is written from its top. Up to release 0.5, only the name of a type shows that it is one.</summary>
+    private void CompareDirection(Place place)
+    {
+        var (stored, current) = (place.Stored, place.Current);
+        if (stored.IsStack == current.IsStack || stored.Type!.Unique || current.Type!.Unique
+            || (stored.Type.Stack is null && stored.Name == current.Name))
+            return;
+
+        // Release 0.5 has served such a change, so its data has both forms.
+        if (!_isCall && place.Others.Any(other => other.Of.IsLater && other.Type.IsStack == current.IsStack
+            && (stored.IsStack ? stored : other.Type).Type?.Stack is null))
+            return;
+        NoteOpen(place, new Misreading(
+            $"{place.Label} has changed from {stored.Name} to {current.Name}, which would turn it upside down",
+            value => value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 1));
     }
 
     private void CompareObjects(Place place)
@@ -190,20 +223,59 @@ internal sealed class Comparison
                     : $"{owner}.{name} is gone and {(isBeside ? "" : $"{at.Current.Name}.")}{added} is new (")
                 + (isBeside && !isComputed ? $"if that is a rename, put [JsonPropertyName(\"{name}\")] on the new member; " : "")
                 + $"if its data is given up, put [FormerMember(\"{name}\")] on {owner})";
-            Note(place, new Misreading(why, value => Has(value, name)));
-            if (!place.IsGuessed) OpenRename ??= why;
+            NoteOpen(place, new Misreading(why, value => Has(value, name)));
+            _renamed.Add((place.Reading, name));
         }
+    }
+
+    /// <summary>What the reading type would store meanwhile would be held in turn after a rollback or a correction.</summary>
+    private void NoteOpen(Place place, Misreading misreading)
+    {
+        Note(place, misreading);
+        if (!place.IsGuessed) OpenRename ??= misreading.Why;
+    }
+
+    /// <summary>Even without an addition, a call must keep its arguments, and an object what its relatives keep.</summary>
+    private void NoteUnread(Place place, string name)
+    {
+        var (owner, isReported) = (place.Current.Name, _renamed.Contains((place.Reading, name)));
+        if (_isCall)
+        {
+            var harmless = place.Stored.Type!.Defaults?.GetValueOrDefault(name) ?? "null";
+            Note(place with { IsGuessed = place.IsGuessed || isReported }, new Misreading(
+                Lacks(owner, name),
+                value => value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var given)
+                    && given.GetRawText() != harmless));
+        }
+        else if (!isReported && HeirOf(place, name) is { } heir && !LaterWithout(place, name).Any())
+        {
+            NoteOpen(place, new Misreading(
+                $"{owner}.{name} has moved to {heir} (if its data is given up, put [FormerMember(\"{name}\")] on {owner})",
+                value => Has(value, name)));
+        }
+    }
+
+    /// <summary>Returns a derived type that has a member which the declared one has lost; null if there is none.</summary>
+    private static string? HeirOf(Place place, string name)
+    {
+        var (was, now) = place.Declared ?? (place.Stored, place.Current);
+        return was.Member(name) is null
+            ? null
+            : now.Type!.Derived?.Keys.Select(now.Derived).FirstOrDefault(derived => derived?.Member(name) is not null)?.Name;
     }
 
     /// <summary>Whether a build in between has lacked a member, and has not held its data.</summary>
     private static bool WasServed(Place place, string name)
     {
         var later = Array.FindAll(place.Others, other => other.Of.IsLater);
-        return later.Where(other => other.Type.Type?.Members is not null && other.Type.Member(name) is null).Any(other =>
+        return LaterWithout(place, name).Any(other =>
             other.Type.HasGivenUp(name) || (other.Of.IsStrict
                 ? !new Comparison(place.Stored.Shape, other.Of.Shape, []).HasAdditions
                 : !RenamedMembers.HasHeir(name, place.Stored, other.Type, later.Select(one => one.Type))));
     }
+
+    private static IEnumerable<Other> LaterWithout(Place place, string name) =>
+        place.Others.Where(other => other.Of.IsLater && other.Type.Type?.Members is not null && other.Type.Member(name) is null);
 
     /// <summary>A build writes back the members that it does not know, so a value can have more than its shape.</summary>
     private void CompareKept(Place place)
@@ -226,7 +298,7 @@ internal sealed class Comparison
         {
             var heir = was.Discriminator == now.Discriminator ? now.Derived?.GetValueOrDefault(id) : null;
             if (heir is not null && (heir == name || !now.Derived!.ContainsValue(name)))
-                place.Reading.Derived[id] = Add(place, type => type.Derived(id), heir)!;
+                place.Reading.Derived[id] = Add(place, type => type.Derived(id), heir, isDerived: true)!;
             else
                 Note(place, new Misreading(
                     $"{owner} has stored {name} with {was.Discriminator} {id}, which is now {heir ?? "unknown"}",
@@ -245,6 +317,9 @@ internal sealed class Comparison
 
         /// <summary>Whether it is not known that any value has something at this place.</summary>
         public bool IsGuessed { get; init; }
+
+        /// <summary>For a derived type: the base types as which it was written and would be read.</summary>
+        public (TypeInShape Stored, TypeInShape Current)? Declared { get; init; }
 
         /// <summary>The member that has the place, however deep in its collections that is.</summary>
         public string Subject => Label[(Label.LastIndexOf(" of ", StringComparison.Ordinal) is >= 0 and var at ? at + 4 : 0)..];

@@ -18,6 +18,13 @@ internal static class EnumChanges
             {
                 if (current.Texts?.Values.Contains(text, StringComparer.OrdinalIgnoreCase) != true)
                     yield return new($"{label} has stored \"{text}\", which {type} does not read", value => HasText(value, text));
+
+                // Of several names for one number, the text has only one.
+                else if (current.Texts.GetValueOrDefault(member) is { } own
+                    && !own.Equals(text, StringComparison.OrdinalIgnoreCase))
+                    yield return new(
+                        $"{label} has stored {member} as \"{text}\", which is now another member of {type}",
+                        value => HasText(value, text));
                 continue;
             }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Shapes;
 
@@ -19,6 +20,12 @@ internal sealed class NamedShape(StoredShape stored)
     public int Version => VersionOf(Id);
 
     public Shape Shape => field ??= Shape.Parse(stored.Text);
+
+    /// <summary>Null unless the shape is that of one of this program's types, and says anything about it.</summary>
+    public WriteBack? WriteBack { get; private init; }
+
+    /// <summary>Whether its values are acted on, so that none of their members may be ignored.</summary>
+    public bool IsCall => IsActedOn(stored.Role);
 
     /// <summary>What has this shape, to begin a sentence.</summary>
     public string Subject => stored.Role switch
@@ -42,9 +49,13 @@ internal sealed class NamedShape(StoredShape stored)
     {
         var (name, isState) = (StoredName.Of(type), role == ShapeRole.State);
         var stored = new StoredShape { Role = role, Kind = kind, IsStrict = true };
-        stored.Text = (ShapeBuilder.Of(codec, type) with { Tuples = tuples }).ToText();
+        var shape = ShapeBuilder.Of(codec, type, IsActedOn(role));
+        stored.Text = (shape with { Tuples = tuples }).ToText();
         if (!isState) (stored.Type, stored.FullType) = (name.Short, name.Full);
-        return Of(stored, isState ? StateVersionAttribute.Of(type) : 1);
+        return new NamedShape(Of(stored, isState ? StateVersionAttribute.Of(type) : 1).Stored)
+        {
+            WriteBack = shape.Root == Shape.Any ? null : new WriteBack(StateCodec.Of(codec), type),
+        };
     }
 
     /// <summary>Gives a shape its id.</summary>
@@ -83,4 +94,6 @@ internal sealed class NamedShape(StoredShape stored)
         ? "Undo the change, or give the state a new [StateVersion] and a migration."
         : "Undo the change, and use a new type for the new form."
             + (stored.Role == ShapeRole.Message ? " A renamed parameter of a method keeps its name with [StoredName]." : ""));
+
+    private static bool IsActedOn(ShapeRole role) => role is ShapeRole.Message or ShapeRole.Effect;
 }

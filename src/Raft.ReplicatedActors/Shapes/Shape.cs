@@ -17,6 +17,12 @@ internal sealed record Shape(string Root, SortedDictionary<string, ShapeType>? T
     /// <summary>Like <see cref="ShapeType.Tuples"/>, for the tuples in the root's own type.</summary>
     public string?[]? Tuples { get; init; }
 
+    /// <summary>
+    /// Whether the program asks JSON to omit null or default values, which are written all the same. Up to release 0.5 they were
+    /// omitted, so this gives the values that are complete another shape.
+    /// </summary>
+    public bool WritesDefaults { get; init; }
+
     /// <summary>Returns a stored shape; <see cref="Unknown"/> if the text is not one.</summary>
     public static Shape Parse(ByteString text)
     {
@@ -56,6 +62,9 @@ internal sealed class ShapeType
 
     public string[]? Required { get; set; }
 
+    /// <summary>Within a message or an effect: see <see cref="DefaultArguments"/>.</summary>
+    public SortedDictionary<string, string>? Defaults { get; set; }
+
     public bool IgnoresCase { get; set; }
 
     public bool Abstract { get; set; }
@@ -74,6 +83,9 @@ internal sealed class ShapeType
 
     /// <summary>Whether the collection is a set.</summary>
     public bool Unique { get; set; }
+
+    /// <summary>Whether the collection is a stack. Null for the other ones of .NET, and up to release 0.5.</summary>
+    public bool? Stack { get; set; }
 
     /// <summary>Whether the elements of the collection may be rows.</summary>
     public bool Rows { get; set; }
@@ -111,6 +123,9 @@ internal readonly record struct TypeInShape(Shape Shape, string Reference)
 
     /// <summary>Whether null can be read as it.</summary>
     public bool AcceptsNull => Reference.EndsWith('?') || (Type is { } type ? type.Numbers is null : !Scalars.IsValueType(Name));
+
+    public bool IsStack =>
+        Type?.Stack ?? (Name.Split('<')[0] is "Stack" or "ConcurrentStack" or "ImmutableStack" or "IImmutableStack");
 
     public TypeInShape? Items => Of(Type?.Items);
 

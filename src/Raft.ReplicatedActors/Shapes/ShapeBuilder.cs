@@ -20,18 +20,23 @@ internal sealed class ShapeBuilder
     private readonly JsonContracts _contracts;
     private readonly SortedDictionary<string, ShapeType> _types = new(StringComparer.Ordinal);
     private readonly Dictionary<(Type Type, Type? Converter, bool IsKey), string> _names = [];
+    private readonly bool _isCall;
+    private bool _writesDefaults;
 
-    private ShapeBuilder(JsonContracts contracts) => _contracts = contracts;
+    private ShapeBuilder(JsonContracts contracts, bool isCall) => (_contracts, _isCall) = (contracts, isCall);
 
     /// <summary>Returns the shape; <see cref="Shape.Unknown"/> unless the codec is JSON.</summary>
-    public static Shape Of(IRaftCodec codec, Type type)
+    /// <param name="codec">The program's codec.</param>
+    /// <param name="type">The type.</param>
+    /// <param name="isCall">Whether it is that of a message or an effect.</param>
+    public static Shape Of(IRaftCodec codec, Type type, bool isCall = false)
     {
         if (StateCodec.Of(codec).Plain is not JsonRaftCodec json) return Shape.Unknown;
-        var builder = new ShapeBuilder(JsonContracts.Of(json));
+        var builder = new ShapeBuilder(JsonContracts.Of(json), isCall);
         try
         {
             var root = builder.Add(type);
-            return new Shape(root, builder._types.Count > 0 ? builder._types : null);
+            return new Shape(root, builder._types.Count > 0 ? builder._types : null) { WritesDefaults = builder._writesDefaults };
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
@@ -58,6 +63,9 @@ internal sealed class ShapeBuilder
 
     private static bool IsSet(Type type) => type.GetInterfaces().Append(type).Any(one => one.IsGenericType
         && one.Name is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1");
+
+    private static bool IsStack(Type? type) => type is not null
+        && ((Fields.IsOfDotNet(type) && type.Name.EndsWith("Stack`1", StringComparison.Ordinal)) || IsStack(type.BaseType));
 
     /// <param name="type">The type.</param>
     /// <param name="converter">The converter of the member that has it; null if there is none.</param>
@@ -97,6 +105,7 @@ internal sealed class ShapeBuilder
         {
             type.Keys = json.KeyType is { } keys ? Add(keys, isKey: true) : null;
             (type.Items, type.Unique) = (Add(json.ElementType!), IsSet(json.Type));
+            type.Stack = IsStack(json.Type) ? true : json.Type.IsArray || Fields.IsOfDotNet(json.Type) ? null : false;
         }
 
         return name;
@@ -114,6 +123,8 @@ internal sealed class ShapeBuilder
         type.Computed = NamesOf(properties[false].Where(IsComputed).ExceptBy(
             FormerMemberAttribute.Of(json.Type), one => one.Name));
         type.Required = NamesOf(properties[true].Where(one => one.IsRequired || AllFields.IsCreatedBlank(json)));
+        type.Defaults = _isCall ? DefaultArguments.Of(json, _contracts) : null;
+        _writesDefaults |= _contracts.AsksToOmit || properties[true].Any(OmittedDefaults.AreAskedFor);
         var tuples = Sorted(properties[true]
             .Select(one => (one.Name, Names: TupleNames.Of(one.AttributeProvider as MemberInfo, one.PropertyType, json.Type)!))
             .Where(one => one.Names is not null));
@@ -130,8 +141,7 @@ internal sealed class ShapeBuilder
     /// <summary>Only writing each member tells what converters, attributes and policies make of it.</summary>
     private void DescribeEnum(ShapeType type, Type plain, Type declared, JsonConverter? converter, bool isKey)
     {
-        var options = _contracts.Writing;
-        if (converter is not null) (options = new JsonSerializerOptions(options)).Converters.Insert(0, converter);
+        var options = _contracts.WritingWith(converter);
         var written = Enum.GetNames(plain).Select(name => (Name: name, Value: Enum.Parse(plain, name)))
             .Select(one => (one.Name, one.Value, Json: Write(one.Value, declared, options))).ToArray();
         type.Flags = plain.IsDefined(typeof(FlagsAttribute), inherit: false);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Google.Protobuf;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Shapes;
 
@@ -8,12 +9,16 @@ namespace Raft.ReplicatedActors.Shapes;
 /// <param name="shapes">The shapes, by their ids.</param>
 internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes)
 {
+    /// <summary>Stands for the id of a shape that a sender has left out.</summary>
+    public const ulong Untold = ulong.MaxValue;
+
     /// <summary>Senders can bring any number of shapes.</summary>
     private const int MaxComparisons = 1024;
 
     private readonly ConcurrentDictionary<(ulong Stored, ulong Reader), Comparison> _comparisons = new();
     private readonly ConcurrentDictionary<ulong, NamedShape?> _assumed = new();
     private readonly ConcurrentDictionary<ulong, NamedShape[]> _namesakes = new();
+    private readonly ConcurrentDictionary<ulong, bool> _omitting = new();
 
     public static ShapeHistory Empty { get; } = new([]);
 
@@ -38,19 +43,30 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
         static (_, state) => state.Self.All.FirstOrDefault(one => one.Stored.IsAssumed && one.IsNamedLike(state.Named)),
         (Self: this, Named: named));
 
-    /// <summary>Returns why a value would be misread, as a sentence; null if it is not, or if its shape is not known.</summary>
+    /// <summary>Returns why a value would be misread, as a sentence; null if it is read as it was written.</summary>
     /// <param name="reader">The shape of the type that would read it.</param>
     /// <param name="value">The value.</param>
     /// <param name="id">The id of the shape that has written it; 0 for the assumed one.</param>
     /// <param name="text">That shape, if it came with the value.</param>
-    public string? FindMisreading(NamedShape reader, ReadOnlyMemory<byte> value, ulong id, ByteString? text = null)
+    public string? FindMisreading(NamedShape reader, ReadOnlyMemory<byte> value, ulong id, ByteString? text = null) =>
+        WhyMisread(reader, value, id, text) is { } why ? reader.Misread(why) : null;
+
+    /// <summary>Returns the same as a clause. It may run the program's code.</summary>
+    /// <inheritdoc cref="FindMisreading" path="/param"/>
+    public string? WhyMisread(NamedShape reader, ReadOnlyMemory<byte> value, ulong id, ByteString? text)
     {
-        if (id == reader.Id || (id == 0 && shapes.Count == 0)) return null;
-        var stored = id == 0 ? AssumedFor(reader) : Find(id) ?? (text is { Length: > 0 } ? reader.WithText(id, text) : null);
-        return stored is not null && stored.Id != reader.Id && Compare(stored, reader).FindIn(value) is { } why
-            ? reader.Misread(why)
-            : null;
+        if (id == reader.Id && !MayHaveOmitted(reader))
+            return reader.WriteBack is { Graph.MayAlter: true } own ? own.FindChangeOnce(value, IntactValues.OwnShape) : null;
+        var stored = WriterOf(reader, id, text);
+        var omitting = id != 0 && stored?.Shape is { WritesDefaults: false } shape ? shape : null;
+        return Between(stored, reader, value)
+            ?? reader.WriteBack?.FindChangeOnce(value, id, omitting, needsAll: id != 0 && stored is null && reader.IsCall);
     }
+
+    /// <summary>Returns what the shapes alone say of a value. That runs none of the program's code.</summary>
+    /// <inheritdoc cref="FindMisreading" path="/param"/>
+    public string? FindMismatch(NamedShape reader, ReadOnlyMemory<byte> value, ulong id, ByteString text) =>
+        Between(WriterOf(reader, id, text), reader, value) is { } why ? reader.Misread(why) : null;
 
     /// <summary>Returns a sentence for each thing that a type would misread in some values of a shape.</summary>
     public IEnumerable<string> Misreadings(NamedShape stored, NamedShape reader) =>
@@ -73,6 +89,21 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
     public IReadOnlyList<string> Unread(NamedShape stored, NamedShape reader) =>
         stored.Id == reader.Id ? [] : Compare(stored, reader).Unread;
 
+    private NamedShape? WriterOf(NamedShape reader, ulong id, ByteString? text) =>
+        id == reader.Id ? reader
+        : id == 0 ? shapes.Count == 0 ? null : AssumedFor(reader)
+        : Find(id) ?? (text is { Length: > 0 } ? reader.WithText(id, text) : null);
+
+    private string? Between(NamedShape? stored, NamedShape reader, ReadOnlyMemory<byte> value) =>
+        stored is not null && stored.Id != reader.Id ? Compare(stored, reader).FindIn(value) : null;
+
+    /// <summary>A program that no longer asks to omit values has the shape again in which release 0.5 has omitted them.</summary>
+    private bool MayHaveOmitted(NamedShape reader) => shapes.Count > 0 && _omitting.GetOrAdd(
+        reader.Id,
+        static (_, state) => !state.Reader.Shape.WritesDefaults
+            && state.Self.All.Any(one => one.IsNamedLike(state.Reader) && one.Shape.WritesDefaults),
+        (Self: this, Reader: reader));
+
     private Comparison Compare(NamedShape stored, NamedShape reader)
     {
         if (_comparisons.TryGetValue((stored.Id, reader.Id), out var known)) return known;
@@ -80,6 +111,6 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
         var since = Find(stored.Id)?.Stored.Since ?? long.MaxValue;
         var others = All.Where(other => other.Id != stored.Id && other.Version == reader.Version && other.IsNamedLike(reader))
             .Select(other => new OtherShape(other.Shape, other.Stored.Since > since, other.Stored.IsStrict));
-        return _comparisons[(stored.Id, reader.Id)] = new Comparison(stored.Shape, reader.Shape, others);
+        return _comparisons[(stored.Id, reader.Id)] = new Comparison(stored.Shape, reader.Shape, others, reader.IsCall);
     }
 }

@@ -68,7 +68,7 @@ internal sealed class StateVersions
         var index = IndexOf(id);
         if (index >= 0 && id != _shapes[index].Id) state = InlinedRows.For(_shapes[index], state, history);
         var why = index < 0 ? NoWayFrom(NamedShape.VersionOf(id))
-            : id == 0 && IsDeclared(index) ? null
+            : id == 0 && IsDeclared(index) ? ShapeHistory.Empty.FindMisreading(_shapes[index], state, id)
             : history.FindMisreading(_shapes[index], state, id);
         if (why is not null) throw Outcomes.Unreadable(why).ToException();
         try

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
@@ -15,11 +14,8 @@ internal static class ComputedMembers
         {
             var (get, isWritten) = (property.Get!, property.ShouldSerialize);
             var blank = OmittedDefaults.DefaultOf(property.PropertyType);
-            var ignored = json.Options.DefaultIgnoreCondition;
             property.Get = owner => JsonOutput.OmitsComputed ? blank : get(owner);
-            property.ShouldSerialize = (owner, value) => !JsonOutput.OmitsComputed && (isWritten?.Invoke(owner, value)
-                ?? !(ignored == JsonIgnoreCondition.WhenWritingDefault ? Equals(value, blank)
-                    : ignored == JsonIgnoreCondition.WhenWritingNull && value is null));
+            property.ShouldSerialize = (owner, value) => !JsonOutput.OmitsComputed && isWritten?.Invoke(owner, value) != false;
         }
     }
 

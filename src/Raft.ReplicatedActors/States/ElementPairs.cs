@@ -14,6 +14,7 @@ internal static class ElementPairs
     private const int MaxCandidates = 64;
 
     /// <summary>The arguments are those of <see cref="UnknownMembers"/>, at one list.</summary>
+    /// <returns>All elements. What an element has no counterpart in is undefined.</returns>
     public static IEnumerable<(JsonElement Stored, JsonElement Known, JsonElement Written)> Find(
         JsonElement stored, JsonElement known, JsonElement written, JsonContracts contracts)
     {
@@ -22,14 +23,17 @@ internal static class ElementPairs
         JsonElement[] after = [.. written.EnumerateArray()];
         var origins = Origins(all, before, contracts);
         var predecessors = Predecessors(before, after, contracts);
-        for (var i = 0; i < after.Length; i++)
-        {
-            if (predecessors[i] is { } old && origins[old] is { } origin) yield return (all[origin], before[old], after[i]);
-        }
+        JsonElement OriginOf(int old) => origins[old] is { } origin ? all[origin] : default;
+        return after.Zip(predecessors, (now, old) => old is { } at ? (OriginOf(at), before[at], now) : (default, default, now))
+            .Concat(Unpaired(before, predecessors).Select(old => (OriginOf(old), before[old], default(JsonElement))))
+            .Concat(Unpaired(all, origins).Select(origin => (all[origin], default(JsonElement), default(JsonElement))));
     }
 
     public static bool IsSame(JsonElement one, JsonElement other) =>
         JsonMarshal.GetRawUtf8Value(one).SequenceEqual(JsonMarshal.GetRawUtf8Value(other));
+
+    private static IEnumerable<int> Unpaired(JsonElement[] sources, int?[] pairs) =>
+        Enumerable.Range(0, sources.Length).Except(pairs.OfType<int>());
 
     /// <summary>For each known element the stored one. Reading keeps the positions, except in sets.</summary>
     private static int?[] Origins(JsonElement[] stored, JsonElement[] known, JsonContracts contracts)
@@ -82,7 +86,7 @@ internal static class ElementPairs
     };
 
     public static string KeyOf(JsonElement element, JsonContracts contracts) => element.ValueKind == JsonValueKind.Object
-        ? element.EnumerateObject().Where(member => !contracts.IsDiscriminator(member.Name))
+        ? element.EnumerateObject().Where(member => !contracts.IsDiscriminator(member.Name) && !member.NameEquals("$id"))
             .Select(member => member.Value.GetRawText())
             .FirstOrDefault(text => CollectionHandle.Parse(text.Trim('"')) is null, "")
         : "";

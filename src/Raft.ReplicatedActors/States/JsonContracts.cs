@@ -20,6 +20,7 @@ internal sealed class JsonContracts
     private readonly ConcurrentDictionary<string, bool> _discriminators = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, StoredType> _types = new();
     private readonly ConcurrentDictionary<Type, TypeGraph> _graphs = new();
+    private readonly ConcurrentDictionary<(JsonConverter? Converter, bool IsLenient), JsonSerializerOptions> _variants = new();
 
     private JsonContracts(JsonSerializerOptions plain)
     {
@@ -42,6 +43,9 @@ internal sealed class JsonContracts
     /// <summary>With <c>$id</c> and <c>$ref</c>, no part of the JSON can be read or moved by itself.</summary>
     public bool HasReferences => _plain.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
 
+    /// <summary>Whether the program's options ask for <see cref="OmittedDefaults"/>.</summary>
+    public bool AsksToOmit => _plain.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
+
     public static JsonContracts Of(JsonRaftCodec codec) => Known.GetValue(codec.Options, plain => new JsonContracts(plain));
 
     /// <summary>How deep JSON may be nested. In the options, 0 stands for the default.</summary>
@@ -53,6 +57,22 @@ internal sealed class JsonContracts
     public StoredType TypeOf(Type type) => _types.GetOrAdd(type, static (one, self) => self.NewType(one), this);
 
     public TypeGraph GraphOf(Type root) => _graphs.GetOrAdd(root, static (one, self) => self.NewGraph(one), this);
+
+    /// <summary>Returns options that write the value of a member by itself, with the member's converter if it has one.</summary>
+    public JsonSerializerOptions WritingWith(JsonConverter? converter) =>
+        converter is null ? Writing : Variant(converter, isLenient: false);
+
+    /// <summary>Returns such options that also read a scalar in any of its spellings.</summary>
+    public JsonSerializerOptions Lenient(JsonConverter? converter) => Variant(converter, isLenient: true);
+
+    private JsonSerializerOptions Variant(JsonConverter? converter, bool isLenient) =>
+        _variants.GetOrAdd((converter, isLenient), key =>
+        {
+            var options = new JsonSerializerOptions(Writing);
+            if (key.Converter is not null) options.Converters.Insert(0, key.Converter);
+            if (key.IsLenient) options.NumberHandling |= JsonNumberHandling.AllowReadingFromString;
+            return options;
+        });
 
     private TypeGraph NewGraph(Type root) => new(TypeOf(root), Writing.GetTypeInfo(root));
 
@@ -74,6 +94,7 @@ internal sealed class JsonContracts
 
             // The policy changes keys as they are written, and nothing changes them back.
             DictionaryKeyPolicy = null,
+            DefaultIgnoreCondition = JsonIgnoreCondition.Never,
         };
         options.Converters.Add(ReferenceConverter.Instance);
         options.Converters.Add(ProtobufConverter.Instance);
@@ -87,7 +108,7 @@ internal sealed class JsonContracts
         var shape = HasReferences ? null : ShapeOf(json);
         json = shape?.AsPairs(options) ?? json;
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
-        if (HasProperties(json)) OmittedDefaults.WriteWhereNeeded(json, Reading);
+        if (HasProperties(json)) OmittedDefaults.Overrule(json);
         if (HasProperties(json)) ComputedMembers.MakeOptional(json);
         Doubts.AddTo(json, shape);
         return json;
@@ -107,7 +128,7 @@ internal sealed class JsonContracts
                 OrdinaryTypes.KeepComparer(json, property, shape, IsConverted(shape));
         }
 
-        if (!HasReferences) UnknownNames.CollectIn(json);
+        UnknownNames.CollectIn(json);
         return json;
     }
 

@@ -3,10 +3,7 @@ using System.Text.Json;
 
 namespace Raft.ReplicatedActors.States;
 
-/// <summary>
-/// Finds entries of a set or a dictionary that have become one as they were read. No shape shows that: a later build may compare
-/// the same members in another way.
-/// </summary>
+/// <summary>Finds local dates in a set or among keys that would become one as they are read.</summary>
 internal sealed class MergedEntries(bool countsSkippedTimes)
 {
     /// <summary>For each type of collection, how many more entries its JSON has than its objects. The order may differ.</summary>
@@ -17,7 +14,7 @@ internal sealed class MergedEntries(bool countsSkippedTimes)
     /// <param name="stored">Its JSON.</param>
     /// <param name="read">What was read from that.</param>
     /// <param name="countsSkippedTimes">Whether a key in a skipped hour counts as lost: it is read as the hour after.</param>
-    public static Type? Find(TypeGraph graph, ReadOnlyMemory<byte> stored, object? read, bool countsSkippedTimes = false)
+    public static Type? Find(TypeGraph graph, ReadOnlyMemory<byte> stored, object? read, bool countsSkippedTimes)
     {
         using var json = JsonDocument.Parse(stored, new() { MaxDepth = JsonContracts.MaxDepthOf(graph.Contract.Options) });
         var counts = new MergedEntries(countsSkippedTimes);
@@ -26,20 +23,13 @@ internal sealed class MergedEntries(bool countsSkippedTimes)
         return counts._lost.FirstOrDefault(one => one.Value > 0).Key?.Type;
     }
 
-    private static StoredType ClassOf(StoredType declared, JsonElement value) =>
-        declared.Json.PolymorphismOptions is { } classes && value.ValueKind == JsonValueKind.Object
-        && value.TryGetProperty(classes.TypeDiscriminatorPropertyName, out var id)
-        && classes.DerivedTypes.FirstOrDefault(one => $"{one.TypeDiscriminator}" == id.ToString()).DerivedType is { } derived
-            ? Array.Find(declared.Derived, one => one.Type == derived) ?? declared
-            : declared;
-
     private static bool IsSkipped(string date) => date is [.., '+' or '-', _, _, ':', _, _]
         && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out var local)
         && TimeZoneInfo.Local.IsInvalidTime(local.DateTime);
 
     private void Add(StoredType declared, JsonElement value, StoredType? set = null)
     {
-        var type = ClassOf(declared, value);
+        var type = declared.Of(value);
         if (countsSkippedTimes && set is not null && type.Type == typeof(DateTime) && IsSkipped(value.ToString())) Count(set, 1);
         if (type.Converter is not null || value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return;
         if (type.Element is { } element)

@@ -83,7 +83,7 @@ internal static class PlainTypes
         if (OrdinaryTypes.IsPopulated(owner, property) && property.Get is not null && !IsScalar(property.PropertyType))
             return false;
         if (!AllFields.IsStored(owner, property)) return true;
-        var isOmitted = (property.ShouldSerialize is not null && !OmittedDefaults.Applies(property))
+        var isOmitted = property.ShouldSerialize is not null
             || owner.Options.IgnoreReadOnlyProperties || owner.Options.IgnoreReadOnlyFields;
         return !isOmitted && IsRead(property.NumberHandling ?? default) && property.AttributeProvider switch
         {

@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.States;
@@ -67,21 +68,11 @@ internal sealed class StateCodec : IStateCodec
     }
 
     /// <inheritdoc/>
-    public void RequireWhole<T>(ReadOnlyMemory<byte> bytes, T state)
-    {
-        if (_json is { HasReferences: false } && _json.GraphOf(typeof(T)) is { MayMergeEntries: true } graph
-            && MergedEntries.Find(graph, bytes, state) is { } collection)
-            throw new ActorDefinitionException(
-                $"Entries of a {StoredName.Of(collection).Local} that are stored apart are equal in this build. Undo the change "
-                + "to their members or their comparison, or give the state a new [StateVersion] and a migration.");
-    }
-
-    /// <inheritdoc/>
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
         var written = WriteChecked(state, isState: true, out _);
-        return unknown is UnknownMembers members ? members.AddTo(written, KnownOf<T>(members)) : written;
+        return unknown is UnknownMembers members ? members.AddTo(written, KnownOf<T>(members), IsAfterCommit) : written;
     }
 
     /// <inheritdoc/>
@@ -91,6 +82,13 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>Returns a stored value as this program writes it.</summary>
     public byte[] KnownOf<T>(UnknownMembers members) =>
         JsonOutput.Write(ReadJson<T>(members.Stored.Span, out _), Contract<T>(), hasOptionalFields: true, out _);
+
+    /// <summary>Reads JSON and writes it again, without a look at the rows of its collections.</summary>
+    public byte[] Rewrite<T>(ReadOnlyMemory<byte> bytes)
+    {
+        using var rows = _json!.GraphOf(typeof(T)).HasRows ? RowScopes.EnterNone() : default(RowScopes.Entered?);
+        return JsonOutput.Write(ReadJson<T>(bytes.Span, out _), Contract<T>(), hasOptionalFields: true, out _);
+    }
 
     /// <summary>Returns the JSON of an object's first property.</summary>
     public string FirstValueOf(ReadOnlyMemory<byte> value)
@@ -138,10 +136,10 @@ internal sealed class StateCodec : IStateCodec
         var isRestored = !isInDoubt && !graph.MayDiffer && !Doubts.AreIn(written)
             && !HasReference(written) && !(isState && Sharing.IsIn(graph, value));
         needsNoCopy = isRestored && graph.NeedsNoCopy;
-        if (isRestored) return written;
+        if (isRestored) return Intact(graph, written);
         var differences = new Differences(keepsIdentity: isState, hasOptionalFields);
         var why = ReadBack<T>(written, out var copy) ?? differences.Find(graph.Root, value, copy, PathOf<T>(isState));
-        if (why is null && !differences.HasExcused) return written;
+        if (why is null && !differences.HasExcused) return Intact(graph, written);
         var isKept = why is null || (IsAfterCommit && !isState);
         if (!graph.HasOptionalFields || hasOptionalFields) return isKept ? written : throw new ActorDefinitionException(why!);
         try
@@ -153,6 +151,12 @@ internal sealed class StateCodec : IStateCodec
             // Its hook rebuilds those fields.
             return written;
         }
+    }
+
+    private static byte[] Intact(TypeGraph graph, byte[] written)
+    {
+        if (graph.MayAlter) graph.Intact.Add(written, IntactValues.OwnShape);
+        return written;
     }
 
     private static ValuePath PathOf<T>(bool isState) => ValuePath.Root(isState ? "State" : NameOf<T>());

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.ReplicatedActors.Collections;
@@ -23,12 +24,17 @@ internal sealed class StoredType
             _entries = typeof(StoredType).GetMethod(nameof(Entries), BindingFlags.Static | BindingFlags.NonPublic)!
                 .MakeGenericMethod(json.KeyType!, json.ElementType!)
                 .CreateDelegate<Func<object, IEnumerable<(object?, object?)>>>();
-        if (json.Kind == JsonTypeInfoKind.Object) (Members, Unstored) = MembersOf(json, contracts);
+        if (json.Kind == JsonTypeInfoKind.Object) (Properties, Unstored) = MembersOf(json, contracts);
+
+        // A property without a field is only another way to the fields.
+        Members = Array.FindAll(Properties, member => member.Field is not null);
         Identity = new Identity(json, Unstored);
     }
 
     /// <summary>The contract that writes it.</summary>
     public JsonTypeInfo Json { get; }
+
+    public JsonContracts Contracts => _contracts;
 
     public Type Type => Json.Type;
 
@@ -46,7 +52,11 @@ internal sealed class StoredType
     /// <summary>Whether it is a set or a dictionary, whose order may differ in its copy.</summary>
     public bool IsUnordered => Identity.IsSet || Json.KeyType is not null || Shape?.Implied is not null;
 
-    public StoredMember[] Members { get; } = [];
+    /// <summary>All that is written and read again.</summary>
+    public StoredMember[] Properties { get; } = [];
+
+    /// <summary>Those of them that have a field.</summary>
+    public StoredMember[] Members { get; }
 
     /// <summary>The fields that are neither stored nor marked as ignored. A constructor may restore them.</summary>
     public FieldInfo[] Unstored { get; } = [];
@@ -76,6 +86,13 @@ internal sealed class StoredType
         return this;
     }
 
+    /// <summary>Returns the type as which some JSON is read.</summary>
+    public StoredType Of(JsonElement json) => Json.PolymorphismOptions is { } classes && json.ValueKind == JsonValueKind.Object
+        && json.TryGetProperty(classes.TypeDiscriminatorPropertyName, out var id)
+        && classes.DerivedTypes.FirstOrDefault(one => $"{one.TypeDiscriminator}" == id.ToString()).DerivedType is { } derived
+            ? Array.Find(Derived, one => one.Type == derived) ?? this
+            : this;
+
     /// <summary>Returns the elements of a collection; their keys are null unless it is a dictionary.</summary>
     public IEnumerable<(object? Key, object? Value)> ElementsOf(object collection) =>
         (HasRows ? ((IStoredCollection)collection).Loaded : _entries?.Invoke(collection))
@@ -91,11 +108,8 @@ internal sealed class StoredType
     private static (StoredMember[] Members, FieldInfo[] Unstored) MembersOf(JsonTypeInfo json, JsonContracts contracts)
     {
         var all = json.Properties.Where(property => AllFields.IsStored(json, property)).ToArray();
-
-        // A property without a field is only another way to the fields.
         return (
-            [.. all.Where(property => !property.IsExtensionData).Select(property => new StoredMember(property, contracts))
-                .Where(member => member.Field is not null)],
+            [.. all.Where(property => !property.IsExtensionData).Select(property => new StoredMember(property, contracts))],
             [.. Fields.Of(json.Type).Where(field => !all.Any(one => Fields.Covers(one, field)) && !Fields.IsGivenUp(field))]);
     }
 }

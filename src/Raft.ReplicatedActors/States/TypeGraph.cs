@@ -24,10 +24,10 @@ internal sealed class TypeGraph
         var cutsCycles = root.Json.Options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
         MayDiffer = types.Any(type => !PlainTypes.IsRestored(type) || (cutsCycles && Below(type).Contains(type))
             || (type.IsUnordered && Below(type).Any(part => Fields.Of(part.Type).Any(IsIgnoredByProgram))));
-        MayMergeEntries =
-            types.Any(type => type.IsUnordered) && !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)));
-        HasDateKeys = MayMergeEntries && types.Any(type => type.IsUnordered && (type.Key ?? type.Element) is { } key
-            && Below(key).Append(key).Any(part => part.Type == typeof(DateTime)));
+        var keys = types.Where(type => type.IsUnordered).Select(type => type.Key ?? type.Element).OfType<StoredType>().ToArray();
+        MayAlter = MayDiffer || !keys.All(key => HasFixedEquality(key.Type));
+        HasDateKeys = !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)))
+            && keys.Any(key => Below(key).Append(key).Any(part => part.Type == typeof(DateTime)));
         HasRows = types.Any(type => type.HasRows);
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
@@ -46,10 +46,12 @@ internal sealed class TypeGraph
     /// <summary>Whether it may contain a stored collection.</summary>
     public bool HasRows { get; }
 
-    /// <summary>Whether it has a set or a dictionary, and no hook that may remove entries on purpose.</summary>
-    public bool MayMergeEntries { get; }
+    /// <summary>Whether reading may alter a value that another build has written in the same shape.</summary>
+    public bool MayAlter { get; }
 
-    /// <summary>Whether such a set or dictionary compares a <see cref="DateTime"/>.</summary>
+    public IntactValues Intact => field ??= new IntactValues();
+
+    /// <summary>Whether a set or dictionary compares a <see cref="DateTime"/>, and no hook may remove entries.</summary>
     public bool HasDateKeys { get; }
 
     /// <summary>Whether only a comparison shows if a value is read as it was written.</summary>
@@ -69,6 +71,8 @@ internal sealed class TypeGraph
 
     /// <summary>Whether that holds for the type, or for one that it contains.</summary>
     public bool LeadsToShared(StoredType type) => _leading.Contains(type);
+
+    private static bool HasFixedEquality(Type key) => PlainTypes.IsScalar(key) && key != typeof(DateTime);
 
     /// <summary>Elements of a set that differ only in such a field become one.</summary>
     private static bool IsIgnoredByProgram(FieldInfo field) =>

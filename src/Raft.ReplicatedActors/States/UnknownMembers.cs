@@ -20,18 +20,21 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
 
     /// <param name="written">The new state, as this program writes it.</param>
     /// <param name="known">The stored state, as this program writes it.</param>
-    public byte[] AddTo(byte[] written, byte[] known)
+    /// <param name="mayLose">Whether a loss must be accepted, because the command is committed.</param>
+    /// <exception cref="ActorDefinitionException">A member would be lost, although its object may still be there.</exception>
+    public byte[] AddTo(byte[] written, byte[] known, bool mayLose = false)
     {
         var options = new JsonDocumentOptions { MaxDepth = contracts.Reading.MaxDepth };
         using var storedJson = JsonDocument.Parse(state, options);
         using var knownJson = JsonDocument.Parse(known, options);
         using var writtenJson = JsonDocument.Parse(written, options);
-        var kept = new List<(JsonElement Owner, List<JsonProperty> Members)>();
-        Merge(storedJson.RootElement, knownJson.RootElement, writtenJson.RootElement, kept);
+        var found = new Findings();
+        Merge(storedJson.RootElement, knownJson.RootElement, writtenJson.RootElement, found);
+        if (!mayLose && FindLost(found) is { } lost) throw WouldLose(lost);
 
         var merged = new ArrayBufferWriter<byte>(Math.Max(written.Length, state.Length));
         var copied = 0;
-        foreach (var (owner, members) in kept.OrderBy(one => EndOf(one.Owner, written)))
+        foreach (var (owner, members) in found.Kept.OrderBy(one => EndOf(one.Owner, written)))
         {
             var end = EndOf(owner, written);
             merged.Write(written.AsSpan(copied..end));
@@ -51,33 +54,85 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
         return merged.WrittenSpan.ToArray();
     }
 
-    private void Merge(JsonElement stored, JsonElement known, JsonElement written, List<(JsonElement, List<JsonProperty>)> kept)
+    /// <summary>Returns the exception for a command that would lose a member.</summary>
+    public static ActorDefinitionException WouldLose(string member) => new(
+        $"The command would lose the stored member {member}, which this build lacks; the state is unchanged. Use a build that "
+        + $"has it, or put [FormerMember(\"{member}\")] on the type that had it if its data is given up.");
+
+    private void Merge(JsonElement stored, JsonElement known, JsonElement written, Findings found)
     {
-        if (stored.ValueKind != known.ValueKind || known.ValueKind != written.ValueKind) return;
-        if (ElementPairs.IsSame(stored, known)) return;
-        if (stored.ValueKind == JsonValueKind.Array)
+        if (known.ValueKind != written.ValueKind || DiscriminatorOf(known) != DiscriminatorOf(written))
         {
-            foreach (var element in ElementPairs.Find(stored, known, written, contracts))
-                Merge(element.Stored, element.Known, element.Written, kept);
+            var dropped = new Findings();
+            if (known.ValueKind != JsonValueKind.Undefined) Merge(stored, known, known, dropped);
+            found.Dropped.AddRange(dropped.Kept);
+            found.Added.Add(written);
+            return;
         }
 
-        if (stored.ValueKind != JsonValueKind.Object || DiscriminatorOf(known) != DiscriminatorOf(written)) return;
-        var (before, after) = (MembersOf(known), MembersOf(written));
-        var unknown = new List<JsonProperty>();
-        foreach (var member in stored.EnumerateObject())
+        // A stored element that was not recognised among those that were read has nobody to keep its members.
+        if (known.ValueKind == JsonValueKind.Undefined)
+            found.Lost ??= ObjectsIn(stored).SelectMany(one => one.EnumerateObject()).Select(one => one.Name)
+                .FirstOrDefault(names.Contains);
+        if (stored.ValueKind != known.ValueKind || known.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object)) return;
+        if (ElementPairs.IsSame(stored, known) && ElementPairs.IsSame(known, written)) return;
+        if (stored.ValueKind == JsonValueKind.Object)
         {
-            var name = member.Name;
-            var (wasKnown, isWritten) = (before.TryGetValue(name, out var old), after.TryGetValue(name, out var now));
-            if (wasKnown && isWritten) Merge(member.Value, old, now, kept);
-            else if (!wasKnown && !isWritten && names.Contains(name)) unknown.Add(member);
+            MergeMembers(stored, known, written, found);
+            return;
         }
 
-        if (unknown.Count > 0) kept.Add((written, unknown));
+        foreach (var element in ElementPairs.Find(stored, known, written, contracts))
+            Merge(element.Stored, element.Known, element.Written, found);
     }
 
-    private string? DiscriminatorOf(JsonElement value) =>
-        value.EnumerateObject().Take(1).Where(first => contracts.IsDiscriminator(first.Name))
-            .Select(first => first.Value.GetRawText()).FirstOrDefault();
+    private void MergeMembers(JsonElement stored, JsonElement known, JsonElement written, Findings found)
+    {
+        var (all, before, after) = (MembersOf(stored), MembersOf(known), MembersOf(written));
+        JsonElement StoredAs(string name) => all.TryGetValue(name, out var value) || !before.ContainsKey(name)
+            || !contracts.Reading.PropertyNameCaseInsensitive
+                ? value
+                : all.FirstOrDefault(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
+        foreach (var name in before.Keys.Union(after.Keys))
+            Merge(StoredAs(name), before.GetValueOrDefault(name), after.GetValueOrDefault(name), found);
+        List<JsonProperty> unknown =
+        [
+            .. stored.EnumerateObject().Where(member =>
+                member.Name is var name && names.Contains(name) && !before.ContainsKey(name) && !after.ContainsKey(name)),
+        ];
+        if (unknown.Count > 0) found.Kept.Add((written, unknown));
+    }
+
+    /// <summary>
+    /// An object that is gone may have been changed or moved instead, if another one of its type is new. And the numbers of
+    /// references fit only the text that they were written in.
+    /// </summary>
+    private string? FindLost(Findings found)
+    {
+        string TypeOf(JsonElement value) => $"{DiscriminatorOf(value)} {string.Join(' ', MembersOf(value).Keys)}";
+        var added = found.Dropped.Count == 0 ? [] : found.Added.SelectMany(ObjectsIn).Select(TypeOf).ToHashSet();
+        return found.Lost ?? found.Dropped.Where(one => added.Contains(TypeOf(one.Owner))).SelectMany(one => one.Members)
+            .Concat(found.Kept.SelectMany(one => one.Members).Where(HasReferences)).Select(one => one.Name).FirstOrDefault();
+    }
+
+    private bool HasReferences(JsonProperty member) => contracts.HasReferences
+        && ObjectsIn(member.Value).Any(one => one.TryGetProperty("$id", out _) || one.TryGetProperty("$ref", out _));
+
+    /// <summary>A reference counts as a type of its own, because it can't have members.</summary>
+    private string? DiscriminatorOf(JsonElement value) => value.ValueKind != JsonValueKind.Object
+        ? null
+        : value.EnumerateObject().SkipWhile(first => contracts.HasReferences && first.NameEquals("$id")).Take(1)
+            .Select(first => contracts.IsDiscriminator(first.Name) ? first.Value.GetRawText()
+                : contracts.HasReferences && first.NameEquals("$ref") ? first.Name
+                : null)
+            .FirstOrDefault();
+
+    private static IEnumerable<JsonElement> ObjectsIn(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(member => ObjectsIn(member.Value)).Prepend(value),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(ObjectsIn),
+        _ => [],
+    };
 
     private static Dictionary<string, JsonElement> MembersOf(JsonElement value)
     {
@@ -93,5 +148,20 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
         return text.Overlaps(own, out var offset)
             ? offset + own.Length - 1
             : throw new InvalidOperationException("The object is no part of the text.");
+    }
+
+    private sealed class Findings
+    {
+        /// <summary>The objects of the new state that get unknown members.</summary>
+        public List<(JsonElement Owner, List<JsonProperty> Members)> Kept { get; } = [];
+
+        /// <summary>The objects that had unknown members, and have no successor.</summary>
+        public List<(JsonElement Owner, List<JsonProperty> Members)> Dropped { get; } = [];
+
+        /// <summary>The values of the new state that have no predecessor.</summary>
+        public List<JsonElement> Added { get; } = [];
+
+        /// <summary>A member that is lost in any case.</summary>
+        public string? Lost { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
@@ -12,12 +13,12 @@ internal static class HandlerFailure
     public static void ThrowIfUnfit(HandlerJob job)
     {
         var (call, shapes) = (job.Call, job.Scheduler.Shapes);
-
-        // A stored message without a shape is from an earlier release; a caller's may be from any build.
-        if (call.ShapeId != 0 || job.IsDurable)
+        if (job.Handler is not OwnHandler)
         {
+            // A stored message without a shape is from an earlier release; a caller's may be from any build.
+            var id = call.ShapeId != 0 || job.IsDurable ? call.ShapeId : ShapeHistory.Untold;
             var reader = job.Catalog.Shapes.Of(job.Kind, job.Handler);
-            if (shapes.History.FindMisreading(reader, call.Message.Memory, call.ShapeId, call.Shape) is { } why)
+            if (shapes.History.FindMisreading(reader, call.Message.Memory, id, call.Shape) is { } why)
                 throw Outcomes.Unreadable(why).ToException();
         }
 

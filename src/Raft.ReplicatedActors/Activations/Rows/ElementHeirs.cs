@@ -55,6 +55,7 @@ internal sealed class ElementHeirs(StateCodec codec)
     /// <param name="changes">What the command leaves.</param>
     /// <param name="before">The former state.</param>
     /// <param name="after">The new state.</param>
+    /// <exception cref="ActorDefinitionException">An element may have a successor, but it is not clear which.</exception>
     public void Complete(RowChanges changes, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
         if (_new.Count == 0 || _legacies.Count == 0) return;
@@ -72,6 +73,7 @@ internal sealed class ElementHeirs(StateCodec codec)
         Pair((row, known, handles) => Encoding.UTF8.GetString(known.Span) + PlaceOf(row, known, handles));
         Pair((row, known, _) => Encoding.UTF8.GetString(known.Span) + row.Name);
         Pair(PlaceOf);
+        RequireNoLoss(changes, dropped.Keys);
 
         void Pair(Func<ElementRow, ReadOnlyMemory<byte>, Dictionary<string, CollectionHandle>, string> markOf)
         {
@@ -101,6 +103,18 @@ internal sealed class ElementHeirs(StateCodec codec)
         var replaced = changes.Rows.Where(row => (row.Value.IsEmpty || _new.Contains(row.Value)) && MayHaveExisted(row));
         return former.Keys.Except(changes.Collections).Select(id => (KeyRange.WithPrefix(id), limit))
             .Concat(replaced.Take(limit).Select(row => (new KeyRange(row.Key, row.Key + '\0'), 1)));
+    }
+
+    /// <summary>An element that is gone may have been changed or moved instead, if another one of its type is new.</summary>
+    private void RequireNoLoss(RowChanges changes, IEnumerable<Legacy> dropped)
+    {
+        var added = changes.Rows.Where(row => _new.Contains(row.Value)).Select(row => row.Shape).ToHashSet();
+        var moved = changes.Rows.Where(row => !_new.Contains(row.Value))
+            .Select(row => _kept.TryGetValue(row.Value, out var stored) ? UnsafeByteOperations.UnsafeWrap(stored) : row.Value)
+            .ToHashSet();
+        if (dropped.FirstOrDefault(one => added.Contains(one.Shape)
+            && !moved.Contains(UnsafeByteOperations.UnsafeWrap(one.Members.Stored))) is { } lost)
+            throw UnknownMembers.WouldLose(lost.Members.Names.First());
     }
 
     private static long IndexOf(ElementRow row, CollectionHandle list) =>

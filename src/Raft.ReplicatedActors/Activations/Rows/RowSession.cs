@@ -74,7 +74,6 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             throw Outcomes.Unreadable(why).ToException();
         if (row.Shape != shape.Id && row.Shape != 0 && (_steady ??= []).Add(row.Shape)) RequireSteady<T>(row);
         var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
-        _codec.RequireWhole(row.Value.Memory, element);
         if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
         if (KeepsChanges) (_heirs ??= new ElementHeirs(_codec)).OnRead(row, shape.Id, element, unknown);
 

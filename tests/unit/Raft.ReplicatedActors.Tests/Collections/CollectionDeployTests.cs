@@ -208,7 +208,6 @@ public sealed class CollectionDeployTests
     [InlineData("filter", "bob")]
     [InlineData("replace", "ann,bob")]
     [InlineData("insert a twin", ",ann,bob")]
-    [InlineData("sum up", "")]
     public void A_build_that_lacks_a_member_of_the_elements_keeps_it_for_their_successors(string change, string signers)
     {
         var things = new Things<Rows<SignedLine>>();
@@ -220,7 +219,7 @@ public sealed class CollectionDeployTests
             Line[] copies = [.. state.Lines.Select(one => new Line(one.Text))];
             if (change is "replace") state.Lines.RemoveAt(0);
             if (change is "replace" or "insert a twin") state.Lines.Insert(0, copies[0]);
-            else state.Lines = [.. change switch { "rebuild" => copies, "filter" => copies[1..], _ => [new Line("sum")] }];
+            else state.Lines = [.. change is "filter" ? copies[1..] : copies];
         });
 
         var kept = older.Deploy<Rows<SignedLine>>().Read("a", state => string.Join(',', state.Lines.Select(one => one.By)));
@@ -228,16 +227,31 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
-    public void An_equal_element_gets_the_unknown_members_of_one_that_was_never_read_and_a_different_one_does_not()
+    public void A_command_that_may_have_rewritten_an_element_with_unknown_members_fails_until_they_are_given_up()
+    {
+        var things = new Things<Rows<SignedLine>>();
+        things.Change("a", state => state.Lines.AddRange([new("one", "ann"), new("two", "bob")]));
+        var older = things.Deploy<Rows<Line>>();
+
+        Fails.With<ActorFailedException>(
+            "would lose the stored member By", () => older.Change("a", state => state.Lines = [new(state.Lines[1].Text + "!")]));
+
+        var unsigned = things.Deploy<Rows<UnsignedLine>>();
+        unsigned.Change("a", state => state.Lines = [new(state.Lines[1].Text + "!")]);
+        Assert.Equal("""[{"Text":"two!"}]""", unsigned.Read("a", state => state.Lines));
+    }
+
+    [Fact]
+    public void An_equal_element_gets_the_unknown_members_of_one_that_was_never_read_and_a_different_one_is_refused()
     {
         var things = new Things<Rows<Newer.Line>>();
         things.Change("a", state => state.Lines.AddRange([new("one", "ann"), new("two", "bob")]));
         var older = things.Deploy<Rows<Line>>();
 
         older.Change("a", state => state.Lines = [new("one"), new("two")]);
-        older.Change("a", state => state.Lines[1] = new("three"));
 
-        Assert.Equal("[\"ann\",null]", older.Deploy<Rows<Newer.Line>>().Read("a", state => state.Lines.Select(one => one.By)));
+        Fails.With<ActorFailedException>("would lose", () => older.Change("a", state => state.Lines[1] = new("three")));
+        Assert.Equal("[\"ann\",\"bob\"]", older.Deploy<Rows<Newer.Line>>().Read("a", state => state.Lines.Select(one => one.By)));
     }
 
     [Fact]
@@ -301,6 +315,9 @@ public sealed class CollectionDeployTests
     internal sealed record Line(string Text);
 
     internal sealed record SignedLine(string Text, string? By);
+
+    [FormerMember("By")]
+    internal sealed record UnsignedLine(string Text);
 
     internal sealed record NumberLine(int Text);
 

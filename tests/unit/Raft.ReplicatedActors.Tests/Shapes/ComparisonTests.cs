@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.StateMachines;
@@ -21,6 +22,10 @@ public sealed class ComparisonTests
     public enum Appended { Free, Paid, Banned, Gold }
 
     public enum Replaced { Free, Paid, Gold }
+
+    public enum Aliased { Standard, Free = Standard, Paid }
+
+    public enum Separate { Free, Paid, Standard }
 
     [Flags]
     public enum Rights { None = 0, Read = 1, Write = 2, Admin = 4 }
@@ -177,6 +182,42 @@ public sealed class ComparisonTests
     }
 
     [Fact]
+    public void A_member_of_an_enum_that_was_stored_under_its_alias_must_keep_that()
+    {
+        var parted = Find<Dictionary<Aliased, int>, Dictionary<Separate, int>>(new() { [Aliased.Free] = 1 });
+
+        Assert.Contains("which is now another member of Separate", parted);
+        Assert.Null(Find<Dictionary<Aliased, int>, Dictionary<Separate, int>>(new() { [Aliased.Paid] = 1 }));
+    }
+
+    [Fact]
+    public void A_member_that_moves_to_a_derived_type_holds_the_objects_of_the_other_types()
+    {
+        Assert.StartsWith("Pet.Breed has moved to Dog", Find<Lone.Pet, Moved.Pet>(new("pug")));
+        Assert.StartsWith("Cat.Breed has moved to Dog", Find<Shared.Pet, Moved.Pet>(new Shared.Cat("manx")));
+        Assert.Null(Find<Shared.Pet, Moved.Pet>(new Shared.Dog("pug")));
+        AssertSafe<Shared.Pet, Declared.Pet>();
+    }
+
+    [Fact]
+    public void A_stack_and_a_list_do_not_read_each_other_unless_release_0_5_has_served_the_change()
+    {
+        Assert.Contains("upside down", Find<Stack<int>, int[]>(new([1, 2])));
+        Assert.Contains("upside down", Find<Queue<int>, ImmutableStack<int>>(new([1, 2])));
+        Assert.Contains("upside down", Find<List<int>, Pile>([1, 2]));
+        Assert.Null(Find<List<int>, Stack<int>>([1]));
+        AssertSafe<Stack<int>, ImmutableStack<long>>();
+        AssertSafe<List<int>, Queue<int>>();
+
+        var (list, stack, former) = (ShapeOf<List<int>>(Plain), ShapeOf<Stack<int>>(Plain), ShapeOf<Stack<int>>(Plain));
+        former.Types![former.Root].Stack = null;
+        Assert.Empty(new Comparison(former, stack, []).Reasons);
+        Assert.NotEmpty(new Comparison(former, list, []).Reasons);
+        Assert.Empty(new Comparison(list, stack, [new(former, IsLater: true)]).Reasons);
+        Assert.NotEmpty(new Comparison(list, stack, [new(stack, IsLater: true)]).Reasons);
+    }
+
+    [Fact]
     public void The_text_of_a_shape_does_not_depend_on_the_order_of_members_and_never_changes()
     {
         Assert.Equal(
@@ -272,6 +313,47 @@ public sealed class ComparisonTests
     public sealed record Circle(int Radius) : Figure;
 
     public sealed record Square(int Side) : Figure;
+
+    public sealed class Pile : Stack<int>;
+
+    public static class Lone
+    {
+        public sealed record Pet(string Breed);
+    }
+
+    public static class Shared
+    {
+        [JsonDerivedType(typeof(Cat), 1)]
+        [JsonDerivedType(typeof(Dog), 2)]
+        public record Pet(string Breed);
+
+        public sealed record Cat(string Breed) : Pet(Breed);
+
+        public sealed record Dog(string Breed) : Pet(Breed);
+    }
+
+    public static class Moved
+    {
+        [JsonDerivedType(typeof(Cat), 1)]
+        [JsonDerivedType(typeof(Dog), 2)]
+        public record Pet;
+
+        public sealed record Cat : Pet;
+
+        public sealed record Dog(string Breed) : Pet;
+    }
+
+    public static class Declared
+    {
+        [JsonDerivedType(typeof(Cat), 1)]
+        [JsonDerivedType(typeof(Dog), 2)]
+        [FormerMember("Breed")]
+        public record Pet;
+
+        public sealed record Cat : Pet;
+
+        public sealed record Dog(string Breed) : Pet;
+    }
 
     public static class Fewer
     {

@@ -29,14 +29,15 @@ public sealed partial class ChangedStateTests
     }
 
     [Fact]
-    public void A_default_value_is_omitted_only_where_it_is_read_again()
+    public void A_default_value_is_written_whatever_the_options_say()
     {
         var sparse = Storage.With(options => options.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault);
         var emptied = new Defaults(0) { Name = null, Retries = 0, Tag = null };
 
         var bytes = sparse.Codec.WriteState(emptied, unknown: null);
 
-        Assert.Equal("""{"Limit":0,"Name":null,"Retries":0,"Tag":null}""", Encoding.UTF8.GetString(bytes.Span));
+        Assert.Equal(
+            """{"Limit":0,"Name":null,"Retries":0,"Tag":null,"Note":null,"Count":0}""", Encoding.UTF8.GetString(bytes.Span));
         Assert.Equal(emptied, sparse.Plain.Read<Defaults>(new ReadOnlySequence<byte>(bytes)));
         Assert.Equal(emptied, Json.Copy(emptied));
         Assert.Equal(emptied, new Storage(SparseJson.Default.Options).Copy(emptied));
@@ -151,19 +152,6 @@ public sealed partial class ChangedStateTests
         Assert.Empty(Json.Copy(new Peeking()).Items);
         Assert.Equal(
             """{"Items":[7],"Top":7}""", Encoding.UTF8.GetString(Json.Codec.Write(new Peeking { Items = new([7]) }).Span));
-    }
-
-    [Fact]
-    public void Stored_entries_that_a_later_build_finds_equal_are_not_merged()
-    {
-        Merges<Dictionary<Trimmed, int>>("""[{"Key":{"Name":"a","Size":1},"Value":1},{"Key":{"Name":"a","Size":2},"Value":2}]""");
-        Merges<List<HashSet<Trimmed>>>("""[[],[{"Name":"a"},{"Name":" a"}]]""");
-
-        static void Merges<T>(string stored)
-        {
-            var bytes = Encoding.UTF8.GetBytes(stored);
-            Assert.Throws<ActorDefinitionException>(() => Json.Codec.RequireWhole(bytes, Json.Codec.ReadState<T>(bytes, out _)));
-        }
     }
 
     [Fact]

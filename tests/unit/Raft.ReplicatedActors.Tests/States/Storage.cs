@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
 using Xunit;
 
@@ -27,9 +28,8 @@ internal sealed class Storage(JsonSerializerOptions options)
     {
         StoredJson.Require(Plain, [typeof(T)]);
         var bytes = Codec.WriteState(state, unknown: null);
-        var copy = Codec.ReadState<T>(bytes, out _);
-        Codec.RequireWhole(bytes, copy);
-        return copy;
+        Assert.Null(new WriteBack(Codec, typeof(T)).FindChange(bytes));
+        return Codec.ReadState<T>(bytes, out _);
     }
 
     public void Refuses<T>(T state, params string[] parts)
