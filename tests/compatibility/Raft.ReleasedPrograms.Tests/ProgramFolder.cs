@@ -6,9 +6,21 @@ internal sealed class ProgramFolder : IDisposable
     private static readonly string[] HostFiles = ["deps.json", "runtimeconfig.json"];
 
     private readonly TempFolder _folder = new();
+    private readonly KeyValuePair<string, string>[] _variables;
 
-    public ProgramFolder(FrozenProgram program, IReadOnlyDictionary<string, byte[]> assemblies)
+    /// <param name="program">The program.</param>
+    /// <param name="assemblies">Its assemblies, by name.</param>
+    /// <param name="steps">The exceptions whose remedies it gets.</param>
+    public ProgramFolder(FrozenProgram program, Dictionary<string, byte[]> assemblies, List<ExpectedFailure> steps)
     {
+        _variables =
+        [
+            new("ASPNETCORE_TEST_CONTENTROOT_SERVICE", _folder.Path),
+            .. from step in steps
+               where step.Sets is not null
+               let variable = step.Sets.GetValueOrDefault()
+               select KeyValuePair.Create(variable.Key, variable.Value.Replace("$PWD", _folder.Path, StringComparison.Ordinal)),
+        ];
         foreach (var entry in Directory.GetFileSystemEntries(AppContext.BaseDirectory))
             File.CreateSymbolicLink(PathOf(Path.GetFileName(entry)), entry);
         foreach (var (name, assembly) in assemblies)
@@ -22,7 +34,8 @@ internal sealed class ProgramFolder : IDisposable
         {
             var path = PathOf(file.Path["Service/".Length..]);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, file.Text);
+            File.WriteAllText(path, steps.Select(step => step.Removes).OfType<string>()
+                .Aggregate(file.Text, (text, setting) => text.Replace(setting, "", StringComparison.Ordinal)));
         }
     }
 
@@ -31,7 +44,7 @@ internal sealed class ProgramFolder : IDisposable
     /// <summary>Starts an assembly in an environment of ASP.NET Core.</summary>
     public ChildProcess Start(string assembly, string environment, params string[] arguments) => new(
         ["sh", "-c", "cd \"$0\" && exec dotnet \"$@\"", _folder.Path, $"{assembly}.dll", .. arguments],
-        [new("ASPNETCORE_ENVIRONMENT", environment), new("ASPNETCORE_TEST_CONTENTROOT_SERVICE", _folder.Path)]);
+        [new("ASPNETCORE_ENVIRONMENT", environment), .. _variables]);
 
     public void Dispose() => _folder.Dispose();
 }

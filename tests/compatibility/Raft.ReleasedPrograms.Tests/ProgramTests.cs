@@ -14,6 +14,9 @@ public sealed class ProgramTests
     private readonly UserBuild _build = new();
     private readonly ConcurrentBag<Failure> _failures = [];
 
+    private readonly ExpectedFailure[] _exceptions =
+        ExpectedFailure.Parse(File.ReadLines(Repository.PathOf("tests/compatibility/releases/exceptions.txt")));
+
     [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_samples_templates_and_examples_of_the_last_release_fail_only_as_the_exceptions_say()
     {
@@ -22,10 +25,8 @@ public sealed class ProgramTests
         await Parallel.ForEachAsync(
             Programs.Of(new FrozenSources()), new ParallelOptions { MaxDegreeOfParallelism = 3 }, (one, _) => CheckAsync(one));
 
-        var problems = string.Join("\n\n", Exceptions.Problems(
-            _failures,
-            await File.ReadAllLinesAsync(Repository.PathOf("tests/compatibility/releases/exceptions.txt")),
-            await File.ReadAllLinesAsync(Repository.PathOf("CHANGELOG.md"))));
+        var changelog = await File.ReadAllLinesAsync(Repository.PathOf("CHANGELOG.md"));
+        var problems = string.Join("\n\n", ExpectedFailure.Problems(_failures, _exceptions, changelog));
         Assert.True(problems == "", $"See tests/compatibility/releases/README.md.\n\n{problems}");
     }
 
@@ -46,19 +47,35 @@ public sealed class ProgramTests
         return socket;
     }
 
+    private static async Task<string[]> TestAsync(ProgramFolder folder)
+    {
+        await using var tests = folder.Start(Tests, "Development");
+        return await tests.ExitCodeAsync() == 0 ? [] : [tests.Output];
+    }
+
     private async ValueTask CheckAsync(FrozenProgram program)
     {
         var assemblies = await BuildAsync(program);
         foreach (var run in assemblies.ContainsKey(Service) ? program.Runs : [])
-        {
-            using var folder = new ProgramFolder(program, assemblies);
-            Note(program, run.Name, await run.CheckAsync(folder));
-        }
+            await RunAsync(program, assemblies, run.Name, run.CheckAsync);
+        if (assemblies.ContainsKey(Tests)) await RunAsync(program, assemblies, "tests", TestAsync);
+    }
 
-        if (!assemblies.ContainsKey(Tests)) return;
-        using var ofTests = new ProgramFolder(program, assemblies);
-        await using var tests = ofTests.Start(Tests, "Development");
-        if (await tests.ExitCodeAsync() != 0) Note(program, "tests", [tests.Output]);
+    /// <summary>Repeats a check with the remedies of its failures. A failure that outlasts its remedy is a new one.</summary>
+    private async Task RunAsync(
+        FrozenProgram program, Dictionary<string, byte[]> assemblies, string name, Func<ProgramFolder, Task<string[]>> check)
+    {
+        List<ExpectedFailure> taken = [];
+        while (true)
+        {
+            using var folder = new ProgramFolder(program, assemblies, taken);
+            Failure[] failures = [.. (await check(folder)).Select(text => new Failure($"{program.Name}, {name}", text))];
+            foreach (var one in failures)
+                _failures.Add(taken.Any(step => step.Explains(one)) ? one with { Check = $"{one.Check}, after its step" } : one);
+            ExpectedFailure[] next = [.. _exceptions.Except(taken).Where(one => one.HasRemedy && failures.Any(one.Explains))];
+            if (next is []) return;
+            taken.AddRange(next);
+        }
     }
 
     /// <summary>Returns the assemblies that compile. An analyzer's error does not keep a program from running.</summary>
@@ -72,16 +89,11 @@ public sealed class ProgramTests
         {
             var (assembly, problems) = await _build.CompileAsync(
                 project.Key, project.Key == Tests ? project.Append(runner) : project, assemblies.GetValueOrDefault(Service));
-            Note(program, "build", problems);
+            foreach (var problem in problems) _failures.Add(new Failure($"{program.Name}, build", problem));
             if (assembly is null) break;
             assemblies[project.Key] = assembly;
         }
 
         return assemblies;
-    }
-
-    private void Note(FrozenProgram program, string check, string[] problems)
-    {
-        foreach (var problem in problems) _failures.Add(new Failure($"{program.Name}, {check}", problem));
     }
 }
