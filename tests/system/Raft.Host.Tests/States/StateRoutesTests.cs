@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.AspNetCore;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
@@ -101,7 +102,7 @@ public sealed class StateRoutesTests(OrderService service) : IDisposable
         await using var node = await TestNode.StartAsync(stateMachine: () => new KeyValueStore());
         await using var guarded = await TestService.StartAsync(
             node,
-            app => app.MapOpenRaft("/r", o =>
+            app => app.MapRaft("/r", o =>
                 (o.IssueTokens, o.IsKeyValueStore, o.AllowChanges, o.Token, o.Actors) = (true, true, true, Root, "bank")),
             services => services.AddSingleton(inspector).AddKeyedSingleton("bank", inspector));
         var (http, line) = (guarded.Http, new { name = "audited", state = new { Notes = new[] { new string('x', 5000) } } });
