@@ -158,6 +158,8 @@
       href: dashboard.md
     - name: Performance
       href: performance.md
+    - name: Diagnostics
+      href: diagnostics.md
     - name: Glossary
       href: glossary.md
 - name: Design

@@ -5,12 +5,9 @@ namespace Raft.Analyzers;
 /// <summary>What a replicated actor would lose. At run time, the start or the command fails for the same reasons.</summary>
 internal static class ActorRules
 {
-    private const string Category = "Storage";
-    private const string Docs = "docs/actors/state.md#what-is-refused";
-
     public static readonly DiagnosticDescriptor Field = New(
         "RAFT007",
-        "An actor keeps data outside of its state",
+        "An actor or a state machine keeps data outside of its state",
         "{0} is not replicated; move it into the state, or mark it with [NotStored] if it may be lost at any time");
 
     public static readonly DiagnosticDescriptor Member = New(
@@ -42,9 +39,9 @@ internal static class ActorRules
         id,
         title,
         message,
-        Category,
-        DiagnosticSeverity.Warning,
+        "Storage",
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        helpLinkUri: Docs,
+        helpLinkUri: Rules.Docs,
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 }

@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers;
 
@@ -18,6 +19,12 @@ internal static class Members
         ["System.Guid.CreateVersion7"] = Rules.Randomness,
         ["System.Random.Shared"] = Rules.Randomness,
         ["System.Random..ctor"] = Rules.Randomness,
+        ["System.IO.Path.GetRandomFileName"] = Rules.Randomness,
+        ["System.Threading.Tasks.Task.Run"] = Rules.Asynchrony,
+        ["System.Threading.Tasks.Task.ContinueWith"] = Rules.Asynchrony,
+        ["System.Threading.Tasks.TaskFactory.StartNew"] = Rules.Asynchrony,
+        ["System.Threading.Thread.Start"] = Rules.Asynchrony,
+        ["System.Threading.ThreadPool.QueueUserWorkItem"] = Rules.Asynchrony,
         ["System.Globalization.CultureInfo.CurrentCulture"] = Rules.Culture,
         ["System.Globalization.CultureInfo.CurrentUICulture"] = Rules.Culture,
         ["System.HashCode.Combine"] = Rules.Hashes,
@@ -39,49 +46,87 @@ internal static class Members
         ["System.IO.File"] = Rules.Outside,
         ["System.IO.FileInfo"] = Rules.Outside,
         ["System.IO.FileStream"] = Rules.Outside,
-        ["System.Threading.Tasks.Task"] = Rules.Asynchrony,
-        ["System.Threading.Thread"] = Rules.Asynchrony,
-        ["System.Threading.ThreadPool"] = Rules.Asynchrony,
+        ["System.Net.Dns"] = Rules.Outside,
+        ["System.Net.Http.HttpClient"] = Rules.Outside,
+        ["System.Net.Http.Json.HttpClientJsonExtensions"] = Rules.Outside,
+        ["System.Net.Mail.SmtpClient"] = Rules.Outside,
+        ["System.Net.Sockets.Socket"] = Rules.Outside,
+        ["System.Net.Sockets.TcpClient"] = Rules.Outside,
+        ["System.Net.Sockets.UdpClient"] = Rules.Outside,
     };
 
-    /// <summary>Collections whose order follows from hash codes.</summary>
+    /// <summary>Collections whose order differs between nodes, at least after one has restored a snapshot.</summary>
     private static readonly HashSet<string> HashTables = new(StringComparer.Ordinal)
     {
         "System.Collections.Hashtable",
         "System.Collections.Concurrent.ConcurrentDictionary",
         "System.Collections.Generic.Dictionary",
         "System.Collections.Generic.HashSet",
+        "System.Collections.Immutable.ImmutableDictionary",
+        "System.Collections.Immutable.ImmutableHashSet",
     };
 
-    /// <summary>What a call, a property or a constructor makes different on each node; null for nothing.</summary>
-    public static (DiagnosticDescriptor Rule, string What)? Find(ISymbol member)
+    /// <summary>What an operation makes different on each node; null for nothing.</summary>
+    public static (DiagnosticDescriptor Rule, string What)? Find(IOperation operation) => operation switch
+    {
+        IAwaitOperation => (Rules.Asynchrony, "await"),
+        IForEachLoopOperation loop when loop.Body.Descendants().Any(KeepsOrder) => Unordered(loop.Collection),
+        IInvocationOperation call when ChoosesByPlace(call) => Unordered(call.Arguments[0].Value),
+        IInterpolationOperation { Expression.Type: { } type } part when IsLocal(type) && !IsInvariant(part) =>
+            (Rules.Culture, $"An interpolated {type.Name}"),
+        IInvocationOperation { TargetMethod.Name: "ToString", Arguments.Length: 1 } call
+            when IsRoundTrip(call.Arguments[0].Value, call.TargetMethod.ContainingType) => null,
+        _ => CallGraph.UsedBy(operation) is { } member and not IFieldSymbol ? Find(member) : null,
+    };
+
+    /// <summary>Whether what <see cref="Find(IOperation)"/> has found is a mistake even if its value is not used.</summary>
+    public static bool HasEffect(IOperation operation, DiagnosticDescriptor rule) =>
+        operation is IForEachLoopOperation || rule.Equals(Rules.Asynchrony)
+        || (rule.Equals(Rules.Outside)
+            && operation is IInvocationOperation { TargetMethod.ContainingType.Name: not ("Environment" or "Process") });
+
+    private static (DiagnosticDescriptor Rule, string What)? Find(ISymbol member)
     {
         if (member.ContainingType is not { } type) return null;
         var typeName = NameOf(type);
         var constructor = member is IMethodSymbol { MethodKind: MethodKind.Constructor } created ? created : null;
         var isSeeded = typeName == "System.Random" && constructor?.Parameters.Length > 0;
-        if (isSeeded) return null;
+        if (isSeeded || (typeName, member.Name) is ("System.Environment", "NewLine" or "FailFast")) return null;
 
         var what = constructor is null ? $"{type.Name}.{member.Name}" : $"new {type.Name}()";
         if (Known.TryGetValue($"{typeName}.{member.Name}", out var rule) || Types.TryGetValue(typeName, out rule))
             return (rule, what);
-        if (typeName.StartsWith("System.Net.", StringComparison.Ordinal)) return (Rules.Outside, what);
         return member is IMethodSymbol method && UsesCulture(method, typeName) ? (Rules.Culture, what) : null;
     }
 
-    /// <summary>What a loop over a collection makes different; null for nothing.</summary>
-    public static (DiagnosticDescriptor Rule, string What)? Unordered(ITypeSymbol? collection)
+    private static (DiagnosticDescriptor Rule, string What)? Unordered(IOperation collection)
     {
-        // The keys and values of a dictionary are collections of types inside it.
-        var table = collection?.ContainingType ?? collection as INamedTypeSymbol;
+        // The keys and values of a dictionary have its order.
+        var table = collection.Unconverted() is IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part
+            ? part.Property.ContainingType
+            : collection.Unconverted().Type as INamedTypeSymbol;
         return table is not null && HashTables.Contains(NameOf(table)) ? (Rules.Hashes, $"The order of a {table.Name}") : null;
     }
 
-    /// <summary>What formatting a value makes different; null for nothing.</summary>
-    /// <param name="type">The type of the value.</param>
-    /// <param name="how">How it is formatted.</param>
-    public static (DiagnosticDescriptor Rule, string What)? Formatted(ITypeSymbol? type, string how) =>
-        type is not null && IsLocal(type) ? (Rules.Culture, $"{how} {type.Name}") : null;
+    /// <summary>Most loops, such as those that sum, search or remove, give the same in any order.</summary>
+    private static bool KeepsOrder(IOperation step) => CallGraph.UsedBy(step) is { ContainingType: { } type } member
+        && (type.Name == "CommandContext"
+            ? member.Name is "Emit" or "Publish" or "NewGuid" or "Random"
+            : type.Name is "List" or "Queue" or "Stack" && member.Name is "Add" or "Enqueue" or "Push"
+                && step is IInvocationOperation { Instance: IMemberReferenceOperation { Instance: var owner } }
+                && (owner is IInstanceReferenceOperation || owner is IPropertyReferenceOperation { Property.Name: "State" }));
+
+    private static bool ChoosesByPlace(IInvocationOperation call) => call.TargetMethod.ContainingType.Name == "Enumerable"
+        && call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault" or "ElementAt" or "Take" or "Skip"
+        && call.Arguments.All(one => one.Value is not IDelegateCreationOperation);
+
+    /// <summary>The receiver of a <see cref="FormattableString"/> chooses the culture.</summary>
+    private static bool IsInvariant(IInterpolationOperation part) => IsRoundTrip(part.FormatString, part.Expression.Type!)
+        || part.Parent?.Parent is IConversionOperation { Type.Name: "FormattableString" or "IFormattable" };
+
+    private static bool IsRoundTrip(IOperation? format, ITypeSymbol type) =>
+        format?.ConstantValue.Value is "O" or "o" or "R" or "r" or "s" or "u"
+        && type.Name is not ("Single" or "Double" or "Decimal");
 
     private static bool UsesCulture(IMethodSymbol method, string type) => method.Name switch
     {

@@ -16,9 +16,13 @@ internal sealed class ObjectFlow(IOperation value, ITypeSymbol[] shared, bool is
     /// <summary>The same for a new collection with its elements.</summary>
     public ITypeSymbol[] Elements => isWhole ? [.. shared.SelectMany(TypeParts.Of)] : shared;
 
-    public static ObjectFlow From(IOperation source)
+    public static ObjectFlow From(IOperation source) => Outermost(Whole(source));
+
+    /// <summary>Continues at a call of the method that returns the expression.</summary>
+    public ObjectFlow ReturnedTo(IOperation call) => Outermost(isWhole ? Whole(call) : new(call, shared, isWhole));
+
+    private static ObjectFlow Outermost(ObjectFlow flow)
     {
-        var flow = Whole(source);
         while (flow.Next() is { } next) flow = next;
         return flow;
     }

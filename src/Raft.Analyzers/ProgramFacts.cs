@@ -1,46 +1,30 @@
-using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
 /// <summary>What the code of a compilation does with its types. A declaration alone rarely shows that data is lost.</summary>
 internal sealed class ProgramFacts
 {
-    public static readonly OperationKind[] Kinds =
-    [
-        OperationKind.FieldReference,
-        OperationKind.PropertyReference,
-        OperationKind.Conversion,
-        OperationKind.Argument,
-    ];
-
-    private static readonly string[] Changes =
-    [
-        "Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Push", "Pop", "Enqueue", "Dequeue", "TryDequeue",
-        "UnionWith",
-    ];
-
-    private readonly ConcurrentDictionary<ISymbol, bool> _changed = new(SymbolEqualityComparer.Default);
-    private readonly ConcurrentDictionary<ISymbol, bool> _initializedWithComparer = new(SymbolEqualityComparer.Default);
-    private readonly ConcurrentDictionary<ISymbol, ConcurrentDictionary<INamedTypeSymbol, bool>> _derived =
-        new(SymbolEqualityComparer.Default);
-
-    private readonly ConcurrentBag<(ISymbol Property, Location Where)> _comparers = [];
+    private readonly HashSet<ISymbol> _changed = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _initializedWithComparer = new(SymbolEqualityComparer.Default);
+    private readonly List<(ISymbol Base, INamedTypeSymbol Derived)> _derived = [];
+    private readonly List<(ISymbol Property, Location Where)> _comparers = [];
 
     /// <summary>Whether the program sets a codec, or options of JSON, that may keep what the default one loses.</summary>
     public bool HasOwnCodec { get; private set; }
 
     /// <summary>Whether code other than a constructor changes the collection in a field or property.</summary>
-    public bool IsChanged(ISymbol member) => _changed.ContainsKey(member.OriginalDefinition);
+    public bool IsChanged(ISymbol member) => _changed.Contains(member.OriginalDefinition);
 
     /// <summary>The classes that are used as this base class.</summary>
     public IEnumerable<INamedTypeSymbol> UsedAs(INamedTypeSymbol type) =>
-        _derived.TryGetValue(type, out var derived) ? derived.Keys.OrderBy(one => one.Name, StringComparer.Ordinal) : [];
+        _derived.Where(one => one.Base.Is(type)).Select(one => one.Derived).OrderBy(one => one.Name, StringComparer.Ordinal);
 
     /// <summary>Where a property gets a comparer of the program, unless its initializer restores that.</summary>
     public IEnumerable<Location> ComparersOf(IPropertySymbol property) =>
-        _initializedWithComparer.ContainsKey(property.OriginalDefinition)
+        _initializedWithComparer.Contains(property.OriginalDefinition)
             ? []
             : _comparers.Where(one => one.Property.Is(property.OriginalDefinition)).Select(one => one.Where);
 
@@ -49,18 +33,19 @@ internal sealed class ProgramFacts
         switch (operation)
         {
             case IMemberReferenceOperation { Member: { Name: "Codec", ContainingType.Name: "ReplicatedActorsOptions" } } codec:
-                if (codec.Parent is IAssignmentOperation set && !IsPlainContext(Unconverted(set.Value))) HasOwnCodec = true;
+                if (codec.Parent is IAssignmentOperation set && !IsPlainContext(set.Value.Unconverted())) HasOwnCodec = true;
                 break;
-            case IMemberReferenceOperation reference when IsChange(reference):
+            case IMemberReferenceOperation reference when reference.IsChanged():
                 if (within is not IMethodSymbol { MethodKind: MethodKind.Constructor })
-                    _changed[reference.Member.OriginalDefinition] = true;
+                    _changed.Add(reference.Member.OriginalDefinition);
                 break;
             case IConversionOperation { Type: INamedTypeSymbol to, Operand.Type: INamedTypeSymbol from }
-                when to.IsInSource() && from is { IsAbstract: false } && from.BaseType.AndBases().Any(one => one.Is(to)):
-                _derived.GetOrAdd(to, _ => new(SymbolEqualityComparer.Default))[from] = true;
+                when to.IsInSource() && from is { IsAbstract: false } && from.BaseType.AndBases().Any(one => one.Is(to))
+                    && MayBeStored(operation):
+                _derived.Add((to, from));
                 break;
             case IArgumentOperation { Parameter.Type.Name: "IComparer" or "IEqualityComparer", Parent: { } creation } argument
-                when IsOwnComparer(Unconverted(argument.Value)):
+                when IsOwnComparer(argument.Value.Unconverted()):
                 AddComparer(creation, argument.Syntax.GetLocation());
                 break;
         }
@@ -75,7 +60,7 @@ internal sealed class ProgramFacts
         switch (user)
         {
             case IPropertyInitializerOperation initializer:
-                foreach (var property in initializer.InitializedProperties) _initializedWithComparer[property] = true;
+                foreach (var property in initializer.InitializedProperties) _initializedWithComparer.Add(property);
                 break;
             case IAssignmentOperation { Target: IPropertyReferenceOperation target }:
                 _comparers.Add((target.Property.OriginalDefinition, where));
@@ -91,24 +76,20 @@ internal sealed class ProgramFacts
             or IPropertyReferenceOperation { Property.Name: "Default" or "Comparer" or "KeyComparer" })
         && comparer.Type?.Name != "StringComparer";
 
-    public static bool IsChange(IMemberReferenceOperation reference) => reference.Parent switch
+    /// <summary>The base type of a variable, or of an ordinary method's parameter, says nothing about storage.</summary>
+    private static bool MayBeStored(IOperation value) => value.Parent switch
     {
-        IInvocationOperation call => Changes.Any(change => call.TargetMethod.Name.StartsWith(change, StringComparison.Ordinal))
-            && call.TargetMethod.ContainingNamespace.Name != "Immutable",
-        IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation =>
-            reference.Parent.Parent is IIncrementOrDecrementOperation
-            || (reference.Parent.Parent is IAssignmentOperation assignment && assignment.Target == reference.Parent),
-        _ => false,
+        IVariableInitializerOperation or IBinaryOperation => false,
+        IArgumentOperation { Parent: IInvocationOperation call } =>
+            call.Instance?.Type is { } receiver && (receiver.IsCollection() || receiver.IsActorInterface()),
+        _ => true,
     };
 
     /// <summary>Whether it is a JsonRaftCodec with a generated context that keeps no more than the default one.</summary>
     private static bool IsPlainContext(IOperation codec) =>
         codec is IObjectCreationOperation { Type.Name: "JsonRaftCodec", Arguments.Length: 1 } creation
-        && Unconverted(creation.Arguments[0].Value) is IPropertyReferenceOperation { Type: { } context }
+        && creation.Arguments[0].Value.Unconverted() is IPropertyReferenceOperation { Type: { } context }
         && context.Has("JsonSerializable")
         && !context.Attributes("JsonSourceGenerationOptions").SelectMany(options => options.NamedArguments)
             .Any(option => option.Key is "IncludeFields" or "Converters");
-
-    private static IOperation Unconverted(IOperation value) =>
-        value is IConversionOperation conversion ? Unconverted(conversion.Operand) : value;
 }

@@ -1,13 +1,13 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
 using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
 /// <summary>
-/// Warns about data that a replicated actor would lose. Its handlers run once, on the leader, so they may use clocks, random
+/// Reports data that a replicated actor would lose. Its handlers run once, on the leader, so they may use clocks, random
 /// numbers and services.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
@@ -27,46 +27,37 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         context.RegisterCompilationStartAction(compilation =>
         {
             if (compilation.Compilation.GetTypeByMetadataName(Actor) is not { } actor) return;
-            var actors = new ConcurrentBag<(INamedTypeSymbol Class, ITypeSymbol State)>();
-            var (facts, shared) = (new ProgramFacts(), new SharedObjects());
-            compilation.RegisterSymbolAction(
-                found =>
-                {
-                    var type = (INamedTypeSymbol)found.Symbol;
-                    if (type.BaseType.AndBases().FirstOrDefault(one => one.OriginalDefinition.Is(actor)) is { } withState)
-                        actors.Add((type, withState.TypeArguments[0]));
-                },
-                SymbolKind.NamedType);
-            compilation.RegisterOperationAction(found => facts.Add(found.Operation, found.ContainingSymbol), ProgramFacts.Kinds);
-            compilation.RegisterOperationAction(use => shared.Add(use.Operation, use.ContainingSymbol), SharedObjects.Kinds);
-            compilation.RegisterCompilationEndAction(end => Examine(end, [.. actors], facts, shared));
+            CallGraph.Examine(compilation, (graph, report) => Examine(graph, actor, report));
         });
     }
 
-    private static void Examine(
-        CompilationAnalysisContext context,
-        (INamedTypeSymbol Class, ITypeSymbol State)[] actors,
-        ProgramFacts facts,
-        SharedObjects shared)
+    private static void Examine(CallGraph graph, INamedTypeSymbol baseClass, Reporter report)
     {
-        // Several classes may inherit one member.
-        var reported = new HashSet<(string, Location, string)>();
-        void Report(DiagnosticDescriptor rule, Location where, string[] arguments)
+        (INamedTypeSymbol Class, ITypeSymbol State)[] actors =
+        [
+            .. from type in graph.Types
+               from withState in type.BaseType.AndBases().Where(one => one.OriginalDefinition.Is(baseClass))
+               select (type, withState.TypeArguments[0]),
+        ];
+        if (actors.Length == 0) return;
+        var (facts, shared) = (new ProgramFacts(), new SharedObjects(graph));
+        foreach (var operation in graph.AllCode)
         {
-            if (reported.Add((rule.Id, where, string.Join(" ", arguments))))
-                context.ReportDiagnostic(Diagnostic.Create(rule, where, [.. arguments]));
+            facts.Add(operation, graph.OwnerOf(operation));
+            if (operation is IFieldReferenceOperation or IPropertyReferenceOperation)
+                shared.Add((IMemberReferenceOperation)operation);
         }
 
         foreach (var (actor, _) in actors)
         {
             foreach (var member in actor.Fields().Where(field => IsLost(actor, field, facts)).Select(field => field.Member()))
-                Report(ActorRules.Field, member.Locations[0], [member.FullName()]);
+                report(ActorRules.Field, member.Locations[0], [member.FullName()]);
         }
 
         foreach (var use in shared.In(actors.Select(actor => actor.State)))
-            Report(ActorRules.Shared, use.Syntax.GetLocation(), [use.Member.FullName()]);
+            report(ActorRules.Shared, use.Syntax.GetLocation(), [use.Member.FullName()]);
         if (facts.HasOwnCodec) return;
-        var stored = new StoredTypes(facts, Report);
+        var stored = new StoredTypes(facts, report);
         foreach (var (_, state) in actors) stored.Examine(state);
         foreach (var handler in actors.SelectMany(actor => actor.Class.GetMembers("Handle")).OfType<IMethodSymbol>())
         {

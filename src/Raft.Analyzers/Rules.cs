@@ -5,35 +5,45 @@ namespace Raft.Analyzers;
 /// <summary>What a state machine must not do, because its nodes would differ (Raft §2).</summary>
 internal static class Rules
 {
-    private const string Category = "Determinism";
-    private const string Docs = "docs/embed.md#the-state-machine";
+    public const string Docs = "docs/diagnostics.md";
 
     public static readonly DiagnosticDescriptor Clock = New(
-        "RAFT001", "A state machine reads a clock", "{0} differs between nodes; use the time of the CommandContext");
+        "RAFT001",
+        "A state machine reads a clock",
+        "{0} differs between the replicas of {1}; use the Time of the CommandContext, or put the date into the command");
 
     public static readonly DiagnosticDescriptor Randomness = New(
         "RAFT002",
         "A state machine uses random numbers",
-        "{0} differs between nodes; use Random or NewGuid() of the CommandContext");
+        "{0} differs between the replicas of {1}; use Random or NewGuid() of the CommandContext");
 
     public static readonly DiagnosticDescriptor Outside = New(
         "RAFT003",
         "A state machine uses external state",
-        "{0} differs between nodes; let the client read it and put it into the command");
+        "{0} differs between the replicas of {1}; let the client read it and put it into the command, or emit an effect");
 
     public static readonly DiagnosticDescriptor Asynchrony = New(
-        "RAFT004", "A state machine is asynchronous", "{0} lets other commands interleave; apply each command synchronously");
+        "RAFT004",
+        "A state machine is asynchronous",
+        "{0} lets other commands of {1} interleave; apply each command synchronously, or emit an effect");
 
     public static readonly DiagnosticDescriptor Culture = New(
         "RAFT005",
         "A state machine depends on the machine's culture",
-        "{0} depends on the culture of the machine; use CultureInfo.InvariantCulture");
+        "{0} depends on the culture of each replica of {1}; use CultureInfo.InvariantCulture");
 
     public static readonly DiagnosticDescriptor Hashes = New(
         "RAFT006",
         "A state machine depends on hash codes",
-        "{0} depends on hash codes, which differ between nodes; use a sorted collection or sort first");
+        "{0} differs between the replicas of {1}; use a sorted collection or sort first, and for a hash use XxHash3 or SHA256");
 
-    private static DiagnosticDescriptor New(string id, string title, string message) =>
-        new(id, title, message, Category, DiagnosticSeverity.Warning, isEnabledByDefault: true, helpLinkUri: Docs);
+    private static DiagnosticDescriptor New(string id, string title, string message) => new(
+        id,
+        title,
+        message,
+        "Determinism",
+        DiagnosticSeverity.Error,
+        isEnabledByDefault: true,
+        helpLinkUri: Docs,
+        customTags: WellKnownDiagnosticTags.CompilationEnd);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 using Raft.Analyzers.Generators;
@@ -7,28 +6,38 @@ namespace Raft.Analyzers;
 
 /// <summary>
 /// Finds the mutable objects that the states of several actors would share, such as a static <c>Cart.Empty</c>. At run time, a
-/// handler's change to one looks like the application's, and a copy would no longer equal it. Thread-safe.
+/// handler's change to one looks like the application's, and a copy would no longer equal it.
 /// </summary>
-internal sealed class SharedObjects
+internal sealed class SharedObjects(CallGraph graph)
 {
-    public static readonly OperationKind[] Kinds = [OperationKind.FieldReference, OperationKind.PropertyReference];
-
-    private readonly ConcurrentBag<Use> _uses = [];
+    private readonly List<Use> _uses = [];
 
     /// <summary>The types onto which the program maps a part of a state. A mapper sets even init-only members.</summary>
-    private readonly ConcurrentBag<ITypeSymbol> _mapped = [];
+    private readonly List<ITypeSymbol> _mapped = [];
 
-    public void Add(IOperation operation, ISymbol owner)
+    private readonly ILookup<ISymbol, IOperation> _calls = graph.AllCode
+        .SelectMany(call => graph.TargetsOf(call).Select(target => (Target: CallGraph.KeyOf(target), Call: call)))
+        .ToLookup(one => one.Target, one => one.Call, SymbolEqualityComparer.Default);
+
+    public void Add(IMemberReferenceOperation source)
     {
-        var source = (IMemberReferenceOperation)operation;
         if (IsInState(source) && IsMappedOnto(source)) _mapped.Add(source.Type!);
-        if (owner is (IFieldSymbol or IPropertySymbol) and { IsStatic: true } || !IsKept(source.Member)
-            || source.Type is not { SpecialType: SpecialType.None } || !(source.Member.IsStatic || IsOfService(source)))
-            return;
-        var flow = ObjectFlow.From(source);
+        if (source.Type is { SpecialType: SpecialType.None } && (source.Member.IsStatic || IsOfService(source))
+            && IsKept(source.Member))
+            Follow(source, ObjectFlow.From(source), []);
+    }
+
+    private void Follow(IMemberReferenceOperation source, ObjectFlow flow, HashSet<IOperation> seen)
+    {
+        var owner = graph.OwnerOf(flow.Value);
+        if (owner is (IFieldSymbol or IPropertySymbol) and { IsStatic: true } || IsCopied(owner, [])) return;
+        if (flow.Value.Parent is IReturnOperation && ValueFlow.LambdaOf(flow.Value) is null)
+        {
+            foreach (var call in _calls[CallGraph.KeyOf(owner)].Where(seen.Add)) Follow(source, flow.ReturnedTo(call), seen);
+        }
+
         var isState = flow.Value.Parent switch
         {
-            IReturnOperation => owner is IMethodSymbol { Name: "NewState", IsOverride: true },
             IAssignmentOperation set => set.Value == flow.Value && IsInState(set.Target),
             IArgumentOperation { Parent: IInvocationOperation call } =>
                 call.TargetMethod.Name is "Add" or "TryAdd" or "AddRange" or "Insert" or "Enqueue" or "Push"
@@ -41,10 +50,16 @@ internal sealed class SharedObjects
         if (isState || holder is not null) _uses.Add(new Use(source, shared, holder, owner.ContainingType));
     }
 
+    /// <summary>Whether a method serves only <c>NewState</c>, of whose result each actor gets a copy.</summary>
+    private bool IsCopied(ISymbol method, HashSet<IOperation> seen) =>
+        method is IMethodSymbol { Name: "NewState", IsOverride: true }
+        || (method is IMethodSymbol { MethodKind: not MethodKind.Constructor } && _calls.Contains(CallGraph.KeyOf(method))
+            && _calls[CallGraph.KeyOf(method)].All(call => seen.Add(call) && IsCopied(graph.OwnerOf(call), seen)));
+
     /// <summary>Returns the uses that put such an object into a state of one of these types.</summary>
     public IEnumerable<IMemberReferenceOperation> In(IEnumerable<ITypeSymbol> states)
     {
-        if (_uses.IsEmpty) return [];
+        if (_uses.Count == 0) return [];
         var (parts, mapped) = (TypeParts.ClassesOf(states), TypeParts.ClassesOf(_mapped));
         return from use in _uses
                where (use.User.IsActorClass() || parts.Contains(use.User)) && (use.Holder is null || parts.Contains(use.Holder))

@@ -1,14 +1,10 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
-using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers;
 
-/// <summary>
-/// Warns about nondeterministic code in a state machine. It looks at all members of the class, because its node calls them; not
-/// at other classes that they call.
-/// </summary>
+/// <summary>Reports nondeterministic code that a state machine runs, wherever it is in the compilation.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
 {
@@ -16,53 +12,24 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [Rules.Clock, Rules.Randomness, Rules.Outside, Rules.Asynchrony, Rules.Culture, Rules.Hashes];
+        [Rules.Clock, Rules.Randomness, Rules.Outside, Rules.Asynchrony, Rules.Culture, Rules.Hashes, ActorRules.Field];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(compilation =>
+        context.RegisterCompilationStartAction(start =>
         {
-            if (compilation.Compilation.GetTypeByMetadataName(StateMachine) is not { } machine) return;
-            compilation.RegisterSymbolStartAction(
-                type =>
-                {
-                    var interfaces = ((INamedTypeSymbol)type.Symbol).AllInterfaces;
-                    if (interfaces.Contains(machine, SymbolEqualityComparer.Default))
-                        type.RegisterOperationAction(Examine, Kinds);
-                },
-                SymbolKind.NamedType);
+            if (start.Compilation.GetTypeByMetadataName(StateMachine) is not { } machine) return;
+            start.Options.AnalyzerConfigOptionsProvider.GlobalOptions
+                .TryGetValue("build_property.InvariantGlobalization", out var isInvariant);
+            var hasCultures = !"true".Equals(isInvariant, StringComparison.OrdinalIgnoreCase);
+            CallGraph.Examine(start, (graph, report) =>
+            {
+                foreach (var type in graph.Types.Where(type => type.AllInterfaces.Any(machine.Is)))
+                    new DeterminismCheck(graph, type).Examine(report, hasCultures);
+            });
         });
     }
-
-    private static readonly OperationKind[] Kinds =
-    [
-        OperationKind.Invocation,
-        OperationKind.PropertyReference,
-        OperationKind.ObjectCreation,
-        OperationKind.Loop,
-        OperationKind.Interpolation,
-        OperationKind.Await,
-    ];
-
-    private static void Examine(OperationAnalysisContext context)
-    {
-        var found = context.Operation switch
-        {
-            IAwaitOperation => (Rules.Asynchrony, "await"),
-            IForEachLoopOperation loop => Members.Unordered(Unconverted(loop.Collection)),
-            IInterpolationOperation part => Members.Formatted(part.Expression.Type, "An interpolated"),
-            IInvocationOperation call => Members.Find(call.TargetMethod),
-            IPropertyReferenceOperation property => Members.Find(property.Property),
-            IObjectCreationOperation { Constructor: { } constructor } => Members.Find(constructor),
-            _ => null,
-        };
-        if (found is var (rule, what))
-            context.ReportDiagnostic(Diagnostic.Create(rule, context.Operation.Syntax.GetLocation(), what));
-    }
-
-    private static ITypeSymbol? Unconverted(IOperation collection) =>
-        (collection is IConversionOperation conversion ? conversion.Operand : collection).Type;
 }

@@ -5,7 +5,7 @@ namespace Raft.Analyzers;
 /// <summary>Follows states, messages and results through their members, and reports what JSON would lose.</summary>
 /// <param name="facts">What the program does.</param>
 /// <param name="report">Gets the rule, the place and the arguments of its message.</param>
-internal sealed class StoredTypes(ProgramFacts facts, Action<DiagnosticDescriptor, Location, string[]> report)
+internal sealed class StoredTypes(ProgramFacts facts, Reporter report)
 {
     /// <summary>A generic type can contain ever larger types of its own kind.</summary>
     private const int MaxDepth = 32;

@@ -27,16 +27,31 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(ReplicatedActorAnalyzer.Actor) is null) return;
             start.RegisterSymbolAction(ExamineType, SymbolKind.NamedType);
-            start.RegisterOperationAction(ExamineState, OperationKind.PropertyReference);
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
             start.RegisterOperationAction(IndexCheck.Examine, OperationKind.Invocation);
-            start.RegisterOperationAction(TransactionCheck.Examine, OperationKind.Invocation);
-            start.RegisterOperationBlockAction(ExamineRandomness);
-            start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
-            start.RegisterSymbolStartAction(CompensationCheck.Begin, SymbolKind.NamedType);
             LostWorkCheck.Register(start);
-            WorkerCheck.Register(start);
+            CallGraph.Examine(start, FollowCalls);
         });
+    }
+
+    private static void FollowCalls(CallGraph graph, Reporter report)
+    {
+        var actors = graph.Types.Where(ActorSymbols.IsActorClass).ToArray();
+        foreach (var actor in actors)
+        {
+            QueryChangeCheck.Examine(graph, actor, report);
+            QueryFieldCheck.Examine(graph, actor, report);
+            TransactionCheck.Examine(graph, actor, report);
+            foreach (var handler in actor.Handlers().Where(handler => !handler.IsTransaction()))
+            {
+                RerunCheck.Examine(graph, handler, report);
+                CompensationCheck.Examine(graph, handler, report);
+            }
+        }
+
+        if (actors.Length == 0) return;
+        new UnawaitedWorkCheck(graph).Examine(report);
+        WorkerCheck.Examine(graph, report);
     }
 
     private static void ExamineType(SymbolAnalysisContext context)
@@ -70,63 +85,6 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
 
     private static IMethodSymbol? CallOf(IMethodSymbol method) =>
         method.ContainingType.AllCalls().FirstOrDefault(call => method.Is(method.ContainingType.ImplementationOf(call)));
-
-    private static void ExamineState(OperationAnalysisContext context)
-    {
-        var reference = (IMemberReferenceOperation)context.Operation;
-        if (!reference.Member.IsOfActor("State")) return;
-        while (reference.Parent is IMemberReferenceOperation outer && outer.Instance == reference && !reference.IsWritten())
-            reference = outer;
-        if (reference.IsWritten() && context.ContainingSymbol is IMethodSymbol method && CallOf(method)?.IsReadOnly() == true)
-            context.ReportDiagnostic(Diagnostic.Create(
-                InterfaceRules.Change,
-                reference.Syntax.GetLocation(),
-                $"{method.FullName()} is [ReadOnly], so this change is not stored; remove the attribute, or change a copy"));
-    }
-
-    /// <summary>The receiver keeps the first run's command, so the caller and the receiver would know different values.</summary>
-    private static void ExamineRandomness(OperationBlockAnalysisContext context)
-    {
-        if (context.OwningSymbol is not IMethodSymbol method || !method.ContainingType.IsActorClass()) return;
-        var operations = context.OperationBlocks.SelectMany(block => block.Descendants()).ToArray();
-        if (operations.Any(one => one is IInvocationOperation { TargetMethod.Name: "WhenAll" or "WhenAny" or "WhenEach" }))
-        {
-            foreach (var drawn in operations.Where(IsBranch).SelectMany(one => one.Descendants()).Where(Draws).Distinct())
-                context.ReportDiagnostic(Diagnostic.Create(
-                    InterfaceRules.Unrepeatable,
-                    drawn.Syntax.GetLocation(),
-                    $"Another parallel branch may get this value if {method.FullName()} runs again; draw it before they begin"));
-        }
-
-        if (!operations.OfType<IInvocationOperation>().Any(ActorSymbols.AwaitsCommand)) return;
-        foreach (var operation in operations)
-        {
-            if (RandomSourceOf(operation) is not var (source, instead)) continue;
-            context.ReportDiagnostic(Diagnostic.Create(
-                InterfaceRules.Unrepeatable,
-                operation.Syntax.GetLocation(),
-                $"{source} differs if {method.FullName()} runs again on a new leader, but the actors that it awaits keep what "
-                + $"they got first; use {instead}"));
-        }
-    }
-
-    private static bool IsBranch(IOperation operation) =>
-        operation is IAnonymousFunctionOperation { Symbol.IsAsync: true } or ILocalFunctionOperation { Symbol.IsAsync: true };
-
-    private static bool Draws(IOperation operation) =>
-        ((operation as IInvocationOperation)?.TargetMethod ?? (operation as IPropertyReferenceOperation)?.Member) is
-        { Name: "NewGuid" or "Random" } member && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ActorContext");
-
-    private static (string Source, string Instead)? RandomSourceOf(IOperation operation) => operation switch
-    {
-        IInvocationOperation { TargetMethod: { Name: "NewGuid" or "CreateVersion7" } method }
-            when method.ContainingType.IsNamed("System", "Guid") => ($"Guid.{method.Name}", "Context.NewGuid()"),
-        IPropertyReferenceOperation { Property: { Name: "Shared" } shared }
-            when shared.ContainingType.IsNamed("System", "Random") => ("Random.Shared", "Context.Random"),
-        IObjectCreationOperation { Arguments.Length: 0 } created
-            when created.Type.IsNamed("System", "Random") => ("new Random()", "Context.Random"),
-        _ => null,
-    };
 
     /// <summary>Only a class that nothing can derive from says which handler a message needs.</summary>
     private static void ExamineCall(OperationAnalysisContext context)

@@ -76,9 +76,15 @@ internal static class ActorSymbols
 
     public static string MessageName(this IMethodSymbol method) => $"{method.StoredName()}Call";
 
-    public static bool IsWritten(this IMemberReferenceOperation reference) => ProgramFacts.IsChange(reference)
-        || reference.Parent is IIncrementOrDecrementOperation
-        || (reference.Parent is IAssignmentOperation assignment && assignment.Target == reference);
+    /// <summary>The methods of a class that its interfaces declare as queries, or as commands.</summary>
+    public static IEnumerable<IMethodSymbol> Handlers(this INamedTypeSymbol actor, bool isReadOnly) =>
+        actor.AllCalls().Where(call => call.IsReadOnly() == isReadOnly).Select(actor.ImplementationOf).OfType<IMethodSymbol>();
+
+    /// <summary>Both kinds, and those that handle records.</summary>
+    public static IEnumerable<IMethodSymbol> Handlers(this INamedTypeSymbol actor) =>
+        actor.AndBases().SelectMany(type => type.GetMembers("Handle")).OfType<IMethodSymbol>()
+            .Where(method => method.DeclaredAccessibility == Accessibility.Public)
+            .Concat(actor.Handlers(isReadOnly: true)).Concat(actor.Handlers(isReadOnly: false));
 
     /// <summary>Whether generated code in the same assembly can name a type.</summary>
     public static bool IsVisible(this INamedTypeSymbol type) => type.AndOuter().All(one => !one.IsFileLocal

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
@@ -9,52 +7,40 @@ namespace Raft.Analyzers.Generators;
 /// Finds a handler that may undo an awaited command after a failure. Unlike a refusal, a failure is not final: the failed step
 /// may take effect later or in another run. At run time, nothing tells such a refund from a harmless note of the failure.
 /// </summary>
-internal sealed class CompensationCheck
+internal static class CompensationCheck
 {
-    private readonly ConcurrentQueue<(ISymbol Method, IOperation Operation)> _found = new();
-
-    public static void Begin(SymbolStartAnalysisContext context)
+    /// <param name="graph">The compilation.</param>
+    /// <param name="handler">A handler that is no transaction.</param>
+    /// <param name="report">Gets the mistakes.</param>
+    public static void Examine(CallGraph graph, IMethodSymbol handler, Reporter report)
     {
-        if (context.Symbol is not INamedTypeSymbol type || !type.IsActorClass()) return;
-        var check = new CompensationCheck();
-        context.RegisterOperationAction(
-            one => check._found.Enqueue((one.ContainingSymbol, one.Operation)), OperationKind.Invocation, OperationKind.Try);
-        context.RegisterSymbolEndAction(check.Report);
+        IEnumerable<IInvocationOperation> CallsOf(IEnumerable<IOperation> code) =>
+            graph.Reach(code).OfType<IInvocationOperation>();
+        foreach (var attempt in graph.Reach(graph.CodeOf(handler), call => !call.IsStored()).OfType<ITryOperation>())
+        {
+            foreach (var path in FailingPathsOf(attempt))
+            {
+                var before = graph.CodeOf(graph.OwnerOf(attempt)).Where(one => one.Syntax.Span.End <= path.Syntax.SpanStart);
+                var changed = CallsOf(before).Where(ActorSymbols.AwaitsCommand).Select(call => call.TargetMethod).ToArray();
+                if (CallsOf(path.Descendants()).FirstOrDefault(late => changed.Any(early => MayUndo(late, early))) is { } undo)
+                    report(
+                        InterfaceRules.Undone,
+                        path.Syntax.GetFirstToken().GetLocation(),
+                        $"If {undo.TargetMethod.FullName()} undoes an earlier command, the step that has failed may still take "
+                        + "effect, later or in another run; undo only after an ActorRefusedException, or use a transaction");
+            }
+        }
     }
 
     private static IEnumerable<IOperation> FailingPathsOf(ITryOperation attempt) => attempt.Catches
         .Where(clause => !clause.ExceptionType.IsNamed("Raft.ReplicatedActors", "ActorRefusedException"))
         .Append<IOperation?>(attempt.Finally).OfType<IOperation>();
 
-    private void Report(SymbolAnalysisContext context)
-    {
-        foreach (var (method, operation) in _found.Where(one => one.Operation is ITryOperation && !one.Method.IsTransaction()))
-        {
-            foreach (var path in FailingPathsOf((ITryOperation)operation))
-            {
-                var changed = CallsOf(FoundIn(method).Where(one => one.Syntax.Span.End <= path.Syntax.SpanStart))
-                    .Where(ActorSymbols.AwaitsCommand).Select(call => call.TargetMethod.ContainingType);
-                var undo = CallsOf(path.Descendants()).Select(call => call.TargetMethod)
-                    .FirstOrDefault(late => !late.IsReadOnly() && changed.Any(late.ContainingType.Is));
-                if (undo is null) continue;
-                context.ReportDiagnostic(Diagnostic.Create(
-                    InterfaceRules.Undone,
-                    path.Syntax.GetFirstToken().GetLocation(),
-                    $"If {undo.FullName()} undoes an earlier command, the step that has failed may still take effect, later or "
-                    + "in another run; undo only after an ActorRefusedException, or use a transaction"));
-            }
-        }
-    }
-
-    private IEnumerable<IOperation> FoundIn(ISymbol method) =>
-        _found.Where(one => one.Method.Is(method)).Select(one => one.Operation);
-
-    /// <summary>Returns the calls that some code makes, also by way of the class's other methods.</summary>
-    private List<IInvocationOperation> CallsOf(IEnumerable<IOperation> code)
-    {
-        var calls = code.OfType<IInvocationOperation>().ToList();
-        for (var i = 0; i < calls.Count; i++)
-            calls.AddRange([.. FoundIn(calls[i].TargetMethod.OriginalDefinition).OfType<IInvocationOperation>().Except(calls)]);
-        return calls;
-    }
+    /// <summary>A command that gets the exception, or the same command with another text, only takes a note.</summary>
+    private static bool MayUndo(IInvocationOperation late, IMethodSymbol early) =>
+        late.TargetMethod.ContainingType.Is(early.ContainingType) && !late.TargetMethod.IsReadOnly()
+        && !late.Arguments.SelectMany(one => one.Descendants())
+            .Any(part => (part.Type as INamedTypeSymbol).AndBases().Any(type => type.IsNamed("System", "Exception")))
+        && !(late.TargetMethod.Is(early)
+            && early.Parameters.All(one => one.IsToken() || one.Type.SpecialType == SpecialType.System_String));
 }

@@ -14,7 +14,7 @@ internal static class IndexCheck
         var call = (IInvocationOperation)context.Operation;
         if (call is not { TargetMethod: { Name: "By" or "ByEach" } method, Arguments.Length: 1 }
             || !method.ContainingType.IsNamed(Namespace, "StateSet")
-            || Unconverted(call.Arguments[0].Value) is not IAnonymousFunctionOperation lambda
+            || call.Arguments[0].Value.Unconverted() is not IAnonymousFunctionOperation lambda
             || lambda.Body.Operations.FirstOrDefault() is not IReturnOperation { ReturnedValue: { } body })
             return;
         if (MistakeIn(body, lambda.Symbol, method) is { } mistake)
@@ -25,7 +25,7 @@ internal static class IndexCheck
     {
         // Only the run time knows what stands for a type parameter.
         if (search.ContainingType.TypeArguments[1] is not INamedTypeSymbol { TypeKind: not TypeKind.Error } state) return null;
-        if (Unconverted(body) is not IMemberReferenceOperation { Instance: IParameterReferenceOperation owner } used
+        if (body.Unconverted() is not IMemberReferenceOperation { Instance: IParameterReferenceOperation owner } used
             || !owner.Parameter.ContainingSymbol.Is(lambda) || !state.AndBases().Any(one => MayIndex(one, used.Member.Name)))
             return $"{body.Syntax} is not an index; put [Indexed] from {Namespace} on a member of {state.Name} itself, which may "
                 + "be computed, or scan with Where";
@@ -44,7 +44,4 @@ internal static class IndexCheck
 
     private static bool IsMarked(ISymbol symbol) =>
         symbol.GetAttributes().Any(one => one.AttributeClass.IsNamed(Namespace, "IndexedAttribute"));
-
-    private static IOperation Unconverted(IOperation value) =>
-        value is IConversionOperation conversion ? Unconverted(conversion.Operand) : value;
 }

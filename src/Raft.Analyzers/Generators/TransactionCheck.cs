@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
@@ -10,22 +9,21 @@ internal static class TransactionCheck
     public static bool IsTransaction(this ISymbol method) => method.Has("Transaction") || method.ContainingType.AllCalls()
         .Any(call => call.Has("Transaction") && method.Is(method.ContainingType.ImplementationOf(call)));
 
-    public static void Examine(OperationAnalysisContext context)
+    public static void Examine(CallGraph graph, INamedTypeSymbol actor, Reporter report)
     {
-        var call = (IInvocationOperation)context.Operation;
-        if (call.Instance is not IInstanceReferenceOperation || context.ContainingSymbol is not IMethodSymbol caller
-            || !caller.ContainingType.IsActorClass() || !call.TargetMethod.IsTransaction())
-            return;
-        if (!IsHandler(caller) || caller.IsTransaction() || call.IsStored()) return;
-        context.ReportDiagnostic(Diagnostic.Create(
-            InterfaceRules.Bypassed,
-            call.Syntax.GetLocation(),
-            $"{call.TargetMethod.Name} does not run as a transaction here, so a failure undoes none of its calls; mark "
-            + $"{caller.FullName()} with [Transaction] too"));
+        static bool IsDirect(IOperation use) => use.IsOnThis() && !use.IsStored();
+        static bool Begins(IOperation use) => CallGraph.UsedBy(use) is IMethodSymbol method && method.IsTransaction();
+        foreach (var handler in actor.Handlers().Where(handler => !handler.IsTransaction()))
+        {
+            foreach (var call in graph.Reach(graph.CodeOf(handler), use => IsDirect(use) && !Begins(use)).Where(IsDirect))
+            {
+                if (Begins(call) && !call.Ancestors().OfType<INameOfOperation>().Any())
+                    report(
+                        InterfaceRules.Bypassed,
+                        call.Where(),
+                        $"{CallGraph.UsedBy(call)!.Name} does not run as a transaction here, so a failure undoes none of its "
+                        + $"calls; mark {handler.FullName()} with [Transaction] too");
+            }
+        }
     }
-
-    /// <summary>Only transactions may use any other method.</summary>
-    private static bool IsHandler(IMethodSymbol method) =>
-        method is { Name: "Handle", DeclaredAccessibility: Accessibility.Public }
-        || method.ContainingType.AllCalls().Any(call => method.Is(method.ContainingType.ImplementationOf(call)));
 }

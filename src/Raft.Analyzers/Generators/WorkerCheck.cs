@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
@@ -9,77 +7,49 @@ namespace Raft.Analyzers.Generators;
 /// Finds a service that starts work in the background when a handler uses it. At run time, nothing tells the calls of that work
 /// from the handler's own.
 /// </summary>
-internal sealed class WorkerCheck
+internal static class WorkerCheck
 {
-    private readonly CallGraph _graph = new();
-    private readonly ConcurrentBag<ISymbol> _handlers = [];
-    private readonly ConcurrentBag<(ISymbol Starter, ISymbol[] Used, Location Where)> _starts = [];
-
-    public static void Register(CompilationStartAnalysisContext start)
+    public static void Examine(CallGraph graph, Reporter report)
     {
-        var check = new WorkerCheck();
-        start.RegisterSymbolAction(type => check._graph.AddImplementations((INamedTypeSymbol)type.Symbol), SymbolKind.NamedType);
-        start.RegisterOperationBlockAction(check.Add);
-        start.RegisterCompilationEndAction(check.Report);
-    }
+        var suppressed = graph.AllCode.Where(one => CallGraph.UsedBy(one)?.Name == "SuppressFlow")
+            .ToLookup(graph.OwnerOf, one => one.Syntax.SpanStart, SymbolEqualityComparer.Default);
+        bool Flows(IOperation use) =>
+            !(suppressed[graph.OwnerOf(use)].Any(start => use.Syntax.SpanStart > start) && IsHandedOver(use));
+        IOperation[] Reach(IEnumerable<IOperation> code) => [.. graph.Reach(code, Flows).Where(Flows)];
 
-    private void Add(OperationBlockAnalysisContext context)
-    {
-        var member = context.OwningSymbol;
-        var isInActor = member.ContainingType?.IsActorClass() == true;
-        if (isInActor && member is IMethodSymbol { MethodKind: not MethodKind.Constructor }) _handlers.Add(member);
-        var operations = context.OperationBlocks.SelectMany(block => block.Descendants()).ToArray();
-        var suppressed = operations.FirstOrDefault(one => CallGraph.UsedBy(one)?.Name == "SuppressFlow")?.Syntax.SpanStart;
-        bool Flows(IOperation operation) => !(operation.Syntax.SpanStart > suppressed && IsHandedOver(operation));
-        foreach (var operation in operations.Where(Flows))
+        // An actor's own tasks are a matter of UnawaitedWorkCheck.
+        bool IsInService(IOperation use) => graph.OwnerOf(use).ContainingType?.IsActorClass() != true;
+        var inHandlers = Reach(graph.Types.Where(ActorSymbols.IsActorClass).SelectMany(actor => actor.GetMembers())
+            .Where(member => member is IMethodSymbol { MethodKind: not MethodKind.Constructor }).SelectMany(graph.CodeOf));
+        var lazy = graph.AllCode.Where(IsLazyTask).Select(start => (Start: start, Starter: MemberSetTo(start)))
+            .Where(one => inHandlers.Any(use => one.Starter?.Is(CallGraph.UsedBy(use)?.OriginalDefinition) == true));
+        foreach (var (start, starter) in inHandlers.Where(Starts).Select(one => (one, (ISymbol?)graph.OwnerOf(one))).Concat(lazy))
         {
-            var owner = CallGraph.OwnerOf(operation, member);
-            if (CallGraph.UsedBy(operation) is { } used) _graph.Add(owner, used);
-            if (StarterOf(operation, owner, isInActor) is not { } starter) continue;
-            var inWork = operation.DescendantsAndSelf().Where(Flows).Select(CallGraph.UsedBy).OfType<ISymbol>();
-            _starts.Add((starter, [.. inWork], operation.Syntax.GetLocation()));
-        }
-    }
-
-    private void Report(CompilationAnalysisContext context)
-    {
-        if (_starts.IsEmpty) return;
-        var inHandlers = _graph.ReachedFrom(_handlers);
-        foreach (var (starter, used, where) in _starts.Where(one => inHandlers.Contains(one.Starter)))
-        {
-            if (_graph.ReachedFrom(used).Any(MayCallActor))
-                context.ReportDiagnostic(Diagnostic.Create(
+            var used = (starter as IMethodSymbol)?.AssociatedSymbol ?? starter!;
+            if (IsInService(start) && Reach(start.DescendantsAndSelf()).Select(CallGraph.UsedBy).Any(MayCallActor))
+                report(
                     InterfaceRules.Worker,
-                    where,
-                    $"If a handler starts this work by using {starter.FullName()}, its calls of actors count as that handler's, "
-                    + "and can be undone with it; if it serves only that handler, await it without storing the task; if it "
-                    + "serves other callers, start it in a hosted service and don't use it in transactions"));
+                    start.Where(),
+                    $"If a handler starts this work by using {used.FullName()}, its calls of actors count as that handler's; if "
+                    + "it serves only that handler, await it without storing the task; if it serves other callers, start it in "
+                    + "a hosted service and don't use it in transactions");
         }
     }
 
-    /// <summary>
-    /// Returns the member whose use begins work that the caller need not await; null if an operation begins none. An actor's own
-    /// tasks are a matter of <see cref="LostWorkCheck"/>.
-    /// </summary>
-    private static ISymbol? StarterOf(IOperation operation, ISymbol owner, bool isInActor)
-    {
-        if (isInActor) return null;
-        if (operation is IObjectCreationOperation { Type: INamedTypeSymbol created } && created.IsNamed("System", "Lazy"))
-            return created.TypeArguments[0].IsTask() ? MemberSetTo(operation) : null;
+    private static bool IsLazyTask(IOperation operation) =>
+        operation is IObjectCreationOperation { Type: INamedTypeSymbol created }
+        && created.IsNamed("System", "Lazy") && created.TypeArguments[0].IsTask();
 
-        // An initializer runs when the object is created, although each use of its member leads here.
-        if (owner is not IMethodSymbol && Ancestors(operation).Any(one => one is ISymbolInitializerOperation)) return null;
-        var isLeft = operation is IInvocationOperation call && call.Type.IsTask()
-            && !call.TargetMethod.ContainingType.IsActorInterface() && IsLeft(operation);
-        return isLeft || RunsByItself(operation) ? owner : null;
-    }
+    /// <summary>Whether an operation begins work that its caller need not await.</summary>
+    private static bool Starts(IOperation operation) => RunsByItself(operation) || (operation is IInvocationOperation call
+        && call.Type.IsTask() && !call.TargetMethod.ContainingType.IsActorInterface() && IsLeft(operation));
 
     /// <summary>Whether a task is dropped, or kept beyond the method.</summary>
     private static bool IsLeft(IOperation task) => User(task) switch
     {
         IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation or IMemberReferenceOperation } => true,
         IArgumentOperation { Parent: IInvocationOperation { Instance: IMemberReferenceOperation } } => true,
-        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation variable } => Ancestors(task).Last().Descendants()
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation variable } => task.Ancestors().Last().Descendants()
             .OfType<ILocalReferenceOperation>()
             .Where(use => use.Local.Is(variable.Symbol) && use.Syntax.SpanStart >= variable.Syntax.Span.End).ToArray() is var uses
             && (uses.Length == 0 || uses.Any(IsLeft)),
@@ -98,7 +68,7 @@ internal sealed class WorkerCheck
     };
 
     /// <summary>A method that is called directly begins in the caller's flow, even if that is suppressed.</summary>
-    private static bool IsHandedOver(IOperation operation) => Ancestors(operation).Prepend(operation)
+    private static bool IsHandedOver(IOperation operation) => operation.Ancestors().Prepend(operation)
         .Any(one => one is IDelegateCreationOperation || one.ChildOperations.Any(
             child => child is IArgumentOperation { Value: IDelegateCreationOperation }));
 
@@ -111,15 +81,10 @@ internal sealed class WorkerCheck
     };
 
     private static IOperation? User(IOperation value) =>
-        Ancestors(value).FirstOrDefault(one => one is not (IConversionOperation or IConditionalOperation or ICoalesceOperation));
-
-    private static IEnumerable<IOperation> Ancestors(IOperation operation)
-    {
-        for (var parent = operation.Parent; parent is not null; parent = parent.Parent) yield return parent;
-    }
+        value.Ancestors().FirstOrDefault(one => one is not (IConversionOperation or IConditionalOperation or ICoalesceOperation));
 
     /// <summary>A general batcher gets the call as a function.</summary>
-    private static bool MayCallActor(ISymbol member) => member is IMethodSymbol { ContainingType: { } type } method
+    private static bool MayCallActor(ISymbol? member) => member is IMethodSymbol { ContainingType: { } type } method
         && (type.IsActorInterface() || type.IsNamed("Raft.ReplicatedActors", "ActorHandle")
             || type.IsNamed("Raft.ReplicatedActors", "IActorClient")
             || (method.MethodKind == MethodKind.DelegateInvoke && method.ReturnType.IsTask()));

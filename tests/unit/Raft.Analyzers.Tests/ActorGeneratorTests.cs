@@ -85,11 +85,16 @@ public sealed class ActorGeneratorTests
     [InlineData(
         $"{Cart} {{ {Sum} public async Task Add() {{ _ = Later(State); }} static async Task Later(List<int> all) {{ }} }}",
         "RAFT020")]
-    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Sum(); }} }}", "RAFT020: This task is not awaited")]
+    [InlineData(
+        $"{Cart} {{ public async Task<int> Sum() => All.Count; List<int> All => State; "
+        + $"public async Task Add() {{ _ = Sum(); }} }}",
+        "RAFT020: This task is not awaited")]
     [InlineData(
         $"{Cart} {{ {Sum} public Task Add() {{ Context.Get<ICart>(\"c\").Add(); return Task.CompletedTask; }} }}",
         "RAFT020: This task")]
-    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ }} async void Go() {{ }} }}", "RAFT020: Cart.Go is async void")]
+    [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() {{ }} async void Go() => State.Add(await Sum()); }}",
+        "RAFT020: Cart.Go is async void")]
     [InlineData(
         $"{Cart} {{ {Sum} public async Task Add() => State.ForEach(async one => State.Add(await Sum())); }}",
         "RAFT020: This async lambda")]
@@ -141,6 +146,7 @@ public sealed class ActorGeneratorTests
         $"record A : ICommand; {Cart} {{ public void Handle(A a) {{ }} public async Task<int> Sum() => 0; "
         + $"public Task Add() => Context.Actors.Get<Cart>(\"c\").TellAsync(new A()); }}")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Delay(State.Count); }} }}")]
+    [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Ping(); }} async Task Ping() => await Task.Delay(1); }}")]
     [InlineData(
         $"{Cart} {{ {Sum} public async Task Add() => Context.Tell(Context.Get<ICart>(\"c\"), async c => await c.Add()); }}")]
     [InlineData($"{Tally} class C : ReplicatedActor<Tally> {{ void Go() => State = State.Next(); int Read() => State.Half(); }}")]
@@ -158,17 +164,18 @@ public sealed class ActorGeneratorTests
     [InlineData("catch (ActorRefusedException) { await Payer.Add(1); throw; }", false)]
     [InlineData("catch { await Payer.Add(1); throw new ActorRefusedException(\"no\"); }", true)]
     [InlineData("catch { await Context.Get<ILog>(\"log\").Note(); throw; }", false)]
+    [InlineData("catch (Exception e) { await Payer.Note(e.Message); throw; }", false)]
     [InlineData("catch { await Payer.Add(1); throw; }", false, "[Transaction]")]
     public async Task An_undo_is_reported_unless_a_refusal_leads_to_it(string clause, bool isReported, string attribute = "")
     {
         var problems = await ProblemsAsync(Generate($$"""
-            interface IAccount : IActor { Task Add(int sum); }
+            interface IAccount : IActor { Task Add(int sum); Task Note(string why); }
             interface ILog : IActor { Task Note(); }
             class Order : ReplicatedActor<int>
             {
                 IAccount Payer => Context.Get<IAccount>("ann");
                 Task Refund(int depth) => depth > 0 ? Refund(depth - 1) : Payer.Add(1);
-                {{attribute}} public async Task Pay()
+                {{attribute}} public async Task Handle(string order)
                 {
                     await Payer.Add(-1);
                     try { await Context.Get<IAccount>("bob").Add(1); } {{clause}}

@@ -1,98 +1,191 @@
-using System.Collections.Immutable;
+using System.Globalization;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
-using Raft.Actors.StateMachines;
 using Xunit;
 
 namespace Raft.Analyzers.Tests;
 
 public sealed class StateMachineAnalyzerTests
 {
-    private static readonly ImmutableArray<MetadataReference> References =
-    [
-        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Append(typeof(IStateMachine).Assembly.Location).Distinct()
-            .Select(file => MetadataReference.CreateFromFile(file)),
-    ];
+    private const string Order = "class Order { public Guid Id { get; init; } = Guid.NewGuid(); }";
 
     [Theory]
-    [InlineData("_ = DateTime.UtcNow;", "RAFT001", "DateTime.UtcNow")]
-    [InlineData("_ = Environment.TickCount64;", "RAFT001", "Environment.TickCount64")]
-    [InlineData("_ = Stopwatch.GetTimestamp();", "RAFT001", "Stopwatch.GetTimestamp")]
-    [InlineData("_ = Guid.NewGuid();", "RAFT002", "Guid.NewGuid")]
-    [InlineData("_ = new Random();", "RAFT002", "new Random()")]
-    [InlineData("_ = Random.Shared;", "RAFT002", "Random.Shared")]
-    [InlineData("_ = File.ReadAllText(\"rates\");", "RAFT003", "File.ReadAllText")]
-    [InlineData("_ = Environment.MachineName;", "RAFT003", "Environment.MachineName")]
-    [InlineData("_ = new HttpClient();", "RAFT003", "new HttpClient()")]
-    [InlineData("_ = Task.Run(() => { });", "RAFT004", "Task.Run")]
-    [InlineData("_ = 1.5.ToString();", "RAFT005", "Double.ToString")]
-    [InlineData("_ = $\"{1.5m}\";", "RAFT005", "An interpolated Decimal")]
-    [InlineData("_ = double.Parse(\"1.5\");", "RAFT005", "Double.Parse")]
-    [InlineData("_ = \"i\".ToUpper();", "RAFT005", "String.ToUpper")]
-    [InlineData("foreach (var seat in new HashSet<int>()) { }", "RAFT006", "The order of a HashSet")]
-    [InlineData("foreach (var seat in new Dictionary<int, int>().Values) { }", "RAFT006", "The order of a Dictionary")]
-    [InlineData("_ = \"ann\".GetHashCode();", "RAFT006", "String.GetHashCode")]
-    public async Task What_differs_between_nodes_is_reported(string code, string rule, string what)
-    {
-        var warning = Assert.Single(await WarningsAsync(code, "IStateMachine"));
-
-        Assert.Equal(rule, warning.Id);
-        Assert.StartsWith(what + " ", warning.GetMessage(), StringComparison.Ordinal);
-    }
+    [InlineData("State.Any = DateTime.UtcNow;", "RAFT001: DateTime.UtcNow")]
+    [InlineData("return Environment.TickCount64;", "RAFT001: Environment.TickCount64")]
+    [InlineData("var start = Stopwatch.GetTimestamp(); if (start > 0) State.Count++;", "RAFT001: Stopwatch.GetTimestamp")]
+    [InlineData("if (DateTime.Today.Day == 1) return 1;", "RAFT001: DateTime.Today")]
+    [InlineData("State.Ids.Add(Guid.NewGuid());", "RAFT002: Guid.NewGuid")]
+    [InlineData("State.Table[1] = new Random().Next();", "RAFT002: new Random()")]
+    [InlineData("Random.Shared.Shuffle(new int[2]);", "RAFT002: Random.Shared")]
+    [InlineData("(State.Count, State.Any) = (1, Guid.NewGuid());", "RAFT002: Guid.NewGuid")]
+    [InlineData("File.WriteAllText(\"rates\", \"\");", "RAFT003: File.WriteAllText")]
+    [InlineData("State.Any = Environment.MachineName;", "RAFT003: Environment.MachineName")]
+    [InlineData("Task.Run(() => State.Count++);", "RAFT004: Task.Run")]
+    [InlineData("State.Any = 1.5.ToString();", "RAFT005: Double.ToString")]
+    [InlineData("State.Any = $\"{1.5m}\";", "RAFT005: An interpolated Decimal")]
+    [InlineData("State.Any = double.Parse(\"1.5\");", "RAFT005: Double.Parse")]
+    [InlineData("State.Any = \"i\".ToUpper();", "RAFT005: String.ToUpper")]
+    [InlineData("foreach (var id in new HashSet<Guid>()) State.Ids.Add(id);", "RAFT006: The order of a HashSet")]
+    [InlineData("foreach (var one in State.Table.Values) context.Emit(default);", "RAFT006: The order of a Dictionary")]
+    [InlineData("return State.Table.Keys.First();", "RAFT006: The order of a Dictionary")]
+    [InlineData("return \"ann\".GetHashCode() % 2;", "RAFT006: String.GetHashCode")]
+    public async Task What_differs_between_nodes_is_an_error(string code, string expected) =>
+        Assert.StartsWith(expected + " ", Assert.Single(await ErrorsAsync(code)), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("_ = new Random(7);")]
-    [InlineData("_ = 1.5.ToString(CultureInfo.InvariantCulture);")]
-    [InlineData("_ = $\"{7} seats\";")]
-    [InlineData("foreach (var seat in new SortedSet<int>()) { }")]
-    [InlineData("foreach (var seat in new HashSet<int>().Order()) { }")]
-    [InlineData("_ = new HashSet<int>().Contains(7);")]
-    [InlineData("_ = context.NewGuid();")]
-    public async Task What_is_the_same_on_all_nodes_is_not(string code) =>
-        Assert.Empty(await WarningsAsync(code, "IStateMachine"));
+    [InlineData("State.Any = Next();", "static Guid Next() => Guid.NewGuid();")]
+    [InlineData("State.Any = Next;", "Guid Next => Guid.NewGuid();")]
+    [InlineData("Keep(Guid.NewGuid());", "void Keep(Guid id) => State.Any = id;")]
+    [InlineData("Guid Next() => Guid.NewGuid(); State.Any = Next();", "")]
+    [InlineData("State.Ids.AddRange(new[] { 1 }.Select(_ => Guid.NewGuid()));", "")]
+    [InlineData("State.Ids.AddRange(new[] { 1 }.Select(Next));", "static Guid Next(int _) => Guid.NewGuid();")]
+    [InlineData("Func<Guid> next = Guid.NewGuid; State.Any = next();", "")]
+    [InlineData("State.Order = new Order();", "", Order)]
+    [InlineData("State.Order = new Order();", "", "class Order { public Guid Id; public Order() => Id = Guid.NewGuid(); }")]
+    [InlineData("State.Order = new Rush();", "", "class Order; class Rush : Order { readonly Guid _id = Guid.NewGuid(); }")]
+    [InlineData("", "", "class Order; partial class Shop { public Guid Id { get; } = Guid.NewGuid(); }")]
+    [InlineData("", "public Orders() : base(new Shop { Any = Guid.NewGuid() }) { }")]
+    [InlineData("State.Any = _seed;", "readonly Guid _seed = Guid.NewGuid();")]
+    [InlineData("State.Any = _seed;", "readonly Guid _seed; public Orders() => _seed = Guid.NewGuid();")]
+    [InlineData("State.Any = Order.Seed;", "", "class Order { public static readonly Guid Seed = Guid.NewGuid(); }")]
+    [InlineData(
+        "State.Any = Ids.Next;",
+        "IIds Ids => null;",
+        "interface IIds { Guid Next { get; } } class Order : IIds { public Guid Next => Guid.NewGuid(); }")]
+    [InlineData(
+        "State.Any = State.Order.Next();",
+        "",
+        "class Order { public virtual Guid Next() => default; } "
+        + "class Rush : Order { public override Guid Next() => Guid.NewGuid(); }")]
+    public async Task It_is_found_through_calls_and_initializers(string code, string members, string types = "class Order;") =>
+        Assert.StartsWith(
+            "RAFT002: Guid.NewGuid differs between the replicas of Orders; use",
+            Assert.Single(await ErrorsAsync(code, members, types)),
+            StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("State.Any = (new Random(7).Next(), context.NewGuid(), context.Random.Next(), $\"{7} seats\");")]
+    [InlineData("State.Any = (1.5.ToString(CultureInfo.InvariantCulture), FormattableString.Invariant($\"{1.5}\"));")]
+    [InlineData("State.Any = (string.Create(CultureInfo.InvariantCulture, $\"{1.5}\"), DateTime.MinValue.ToString(\"O\"));")]
+    [InlineData("State.Any = System.Net.IPAddress.Parse(\"::1\") + Environment.NewLine;")]
+    [InlineData("foreach (var id in new HashSet<Guid>().Order()) State.Ids.Add(id);")]
+    [InlineData("foreach (var one in State.Table.Values) State.Count += one;")]
+    [InlineData("return State.Table.Keys.First(key => key == 7);")]
+    [InlineData("var watch = Stopwatch.StartNew(); State.Count++; watch.Stop(); Log.LogDebug(\"{Took}\", watch.Elapsed);")]
+    [InlineData("var start = Stopwatch.GetTimestamp(); Times.Record(Stopwatch.GetElapsedTime(start).TotalSeconds);")]
+    [InlineData("var watch = Stopwatch.StartNew(); if (watch.ElapsedMilliseconds > 9) Log.LogWarning($\"slow: {1.5}\");")]
+    [InlineData("Console.WriteLine(Text(DateTime.Now.Hour)); State.Any = Text(1);", "static string Text(int n) => $\"{n}\";")]
+    [InlineData("Tell(DateTime.UtcNow);", "void Tell(DateTime at) => Log.LogDebug(\"{At}\", at);")]
+    [InlineData("Seen = DateTime.UtcNow; _applied++;", "public DateTime Seen { get; private set; } long _applied;")]
+    [InlineData("Interlocked.Add(ref _ticks, Stopwatch.GetTimestamp());", "long _ticks;")]
+    [InlineData("_watch.Restart(); Times.Record(_watch.ElapsedTicks);", "readonly Stopwatch _watch = new();")]
+    [InlineData(
+        "using var timing = new Timing();",
+        "",
+        "class Order; class Timing : IDisposable { long _at = Stopwatch.GetTimestamp(); public void Dispose() { } }")]
+    [InlineData("", "public static Buy Create() => new(Guid.NewGuid());")]
+    [InlineData("State.Any = command.At;")]
+    [InlineData("State.Order = new Order { Id = context.NewGuid() };", "", Order)]
+    [InlineData("State.Any = State.Order.Id;", "", Order)]
+    public async Task What_reaches_neither_the_state_nor_a_result_is_not(
+        string code, string members = "", string types = "class Order;") => Assert.Empty(await ErrorsAsync(code, members, types));
 
     [Fact]
-    public async Task Other_classes_may_do_all_of_it() => Assert.Empty(await WarningsAsync("_ = Guid.NewGuid();", "IDisposable"));
+    public async Task A_field_beside_the_state_would_be_lost() => Assert.StartsWith(
+        "RAFT007: Orders._sold is not replicated",
+        Assert.Single(await ErrorsAsync("return ++_sold;", "long _sold;")),
+        StringComparison.Ordinal);
 
-    private static async Task<ImmutableArray<Diagnostic>> WarningsAsync(string code, string type)
-    {
-        var source = $$"""
-            using System;
-            using System.Buffers;
-            using System.Collections.Generic;
-            using System.Diagnostics;
-            using System.Globalization;
-            using System.IO;
-            using System.Linq;
-            using System.Net.Http;
-            using System.Threading.Tasks;
-            using Raft.Actors.StateMachines;
-
-            sealed class Orders : {{type}}
+    [Fact]
+    public async Task A_state_machine_on_bytes_is_examined_with_its_snapshots() => Assert.Equal(
+        ["RAFT002", "RAFT005"],
+        (await ErrorsAsync("", "", """
+            class Order : IStateMachine
             {
-                public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+                double _pin;
+                ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
                 {
-                    {{code}}
+                    _pin = Random.Shared.NextDouble();
                     return default;
                 }
 
                 public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
-
-                public void TakeSnapshot(IBufferWriter<byte> snapshot) { }
-
+                public void TakeSnapshot(IBufferWriter<byte> to) => to.Write(System.Text.Encoding.UTF8.GetBytes($"{_pin}"));
                 public void Restore(ReadOnlySequence<byte> snapshot) { }
-
-                public void Dispose() { }
             }
+            """)).Select(error => error.Split(':')[0]).Order(StringComparer.Ordinal));
+
+    /// <summary>The base class stands in for that of Raft.Akka.Hosting, which brings a web server.</summary>
+    private static async Task<string[]> ErrorsAsync(string code, string members = "", string types = "class Order;")
+    {
+        var library = Compile(
+            "hosting",
+            """
+            namespace Raft.Hosting;
+            public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswer>(TState empty = default)
+                : Actors.StateMachines.RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(null)
+            {
+                public TState State { get; protected set; } = empty;
+                protected sealed override TResult Unreadable => default;
+                public sealed override void TakeSnapshot(IBufferWriter<byte> snapshot) { }
+                public sealed override void Restore(ReadOnlySequence<byte> snapshot) { }
+            }
+            """);
+        using var image = new MemoryStream();
+        Assert.True(library.Emit(image).Success);
+        var source = $$"""
+            record Buy(Guid Id) { public DateTime At { get; init; } = DateTime.UtcNow; }
+
+            partial class Shop
+            {
+                public object Any { get; set; }
+                public long Count { get; set; }
+                public Order Order { get; set; }
+                public List<Guid> Ids { get; } = [];
+                public Dictionary<int, int> Table { get; } = [];
+            }
+
+            sealed class Orders : Raft.Hosting.RaftStateMachine<Shop, Buy, long, int, long>
+            {
+                ILogger Log => null;
+                Histogram<double> Times => null;
+                protected override long Apply(CommandContext context, Buy command) { {{code}} return 0; }
+                protected override long Query(int query) => DateTime.UtcNow.Ticks;
+                {{members}}
+            }
+
+            {{types}}
             """;
-        var compilation = CSharpCompilation.Create(
-            "orders",
-            [CSharpSyntaxTree.ParseText(source)],
-            References,
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
-        Assert.Empty(compilation.GetDiagnostics().Where(problem => problem.Severity == DiagnosticSeverity.Error));
-        return await compilation.WithAnalyzers([new StateMachineAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+        var all = await Compile("orders", source).AddReferences(MetadataReference.CreateFromImage(image.ToArray()))
+            .WithAnalyzers([new StateMachineAnalyzer()]).GetAllDiagnosticsAsync();
+        Assert.DoesNotContain(all, one => one.Id == "AD0001");
+        return
+        [
+            .. all.Where(one => one.Severity == DiagnosticSeverity.Error)
+                .Select(one => $"{one.Id}: {one.GetMessage(CultureInfo.InvariantCulture)}"),
+        ];
     }
+
+    private static CSharpCompilation Compile(string name, string source) => CSharpCompilation.Create(
+        name,
+        [
+            CSharpSyntaxTree.ParseText($"""
+                using System;
+                using System.Buffers;
+                using System.Collections.Generic;
+                using System.Diagnostics;
+                using System.Diagnostics.Metrics;
+                using System.Globalization;
+                using System.IO;
+                using System.Linq;
+                using System.Threading;
+                using System.Threading.Tasks;
+                using Microsoft.Extensions.Logging;
+                using Raft.Actors.StateMachines;
+                {source}
+                """),
+        ],
+        ActorGeneratorTests.References,
+        new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
 }

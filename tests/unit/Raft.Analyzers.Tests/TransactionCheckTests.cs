@@ -4,9 +4,13 @@ namespace Raft.Analyzers.Tests;
 
 public sealed class TransactionCheckTests
 {
-    [Fact]
-    public async Task A_command_that_calls_a_transaction_of_its_own_class_is_reported() =>
-        Assert.Equal(["RAFT027"], await ProblemsAsync("public async Task Close() => await Pay();"));
+    [Theory]
+    [InlineData("public async Task Close() => await Pay();")]
+    [InlineData("public Task Close() => Help(); Task Help() => Pay();")]
+    [InlineData("public Task Close() { Task Later() => ((ICart)this).Pay(); return Later(); }")]
+    [InlineData("public Task Close() => Twice(Pay); static async Task Twice(Func<Task> step) => await step();")]
+    public async Task A_command_that_calls_a_transaction_of_its_own_class_is_reported(string members) =>
+        Assert.Equal(["RAFT027"], await ProblemsAsync(members));
 
     [Theory]
     [InlineData("[Transaction] public async Task Close() => await Pay();")]

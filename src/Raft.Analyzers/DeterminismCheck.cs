@@ -1,0 +1,165 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+using Raft.Analyzers.Generators;
+
+namespace Raft.Analyzers;
+
+/// <summary>
+/// Finds what makes the replicas of one state machine differ. A value that differs is a mistake only if it reaches the state, a
+/// result or a decision, and not if it is only logged or measured.
+/// </summary>
+internal sealed class DeterminismCheck
+{
+    private readonly CallGraph _graph;
+    private readonly INamedTypeSymbol _machine;
+
+    /// <summary>The base class that stores a <c>State</c>; null if the state machine writes its own snapshots.</summary>
+    private readonly INamedTypeSymbol? _withState;
+    private readonly List<IOperation> _changing;
+    private readonly List<IOperation> _saving;
+    private readonly HashSet<ISymbol> _stored;
+
+    public DeterminismCheck(CallGraph graph, INamedTypeSymbol machine)
+    {
+        (_graph, _machine) = (graph, machine);
+        _withState = machine.AndBases().FirstOrDefault(one => one.IsNamed("Raft.Hosting", "RaftStateMachine"));
+        _changing = Reach(CodeOf("Apply", "Restore", "RestoreNext").Concat(FirstState()));
+        _saving = Reach(CodeOf("TakeSnapshot", "Capture"));
+        _stored = StoredClasses();
+    }
+
+    /// <param name="report">Gets the mistakes.</param>
+    /// <param name="hasCultures">Whether the program takes its culture from the machine.</param>
+    public void Examine(Reporter report, bool hasCultures)
+    {
+        var flow = new ValueFlow(_graph, _changing.Union(_saving));
+        foreach (var (operation, isSaving) in _changing.Select(one => (one, false)).Concat(_saving.Select(one => (one, true))))
+        {
+            // Snapshots need not be equal, but each node must read those of the others.
+            if (Members.Find(operation) is not var (rule, what) || (rule.Equals(Rules.Culture) ? !hasCultures : isSaving))
+                continue;
+            if (Members.HasEffect(operation, rule) || Matters(flow, operation))
+                report(rule, operation.Where(), what, _machine.Name);
+        }
+
+        if (_withState is not null) ExamineFields(report);
+    }
+
+    /// <summary>A snapshot has only the state.</summary>
+    private void ExamineFields(Reporter report)
+    {
+        var code = _changing.Union(Reach(CodeOf("Query"))).ToArray();
+        var flow = new ValueFlow(_graph, code);
+        foreach (var member in _machine.Fields().Select(field => field.Member()).Where(member => !member.IsGivenUp()))
+        {
+            bool IsUse(IOperation use) => CallGraph.UsedBy(use)?.OriginalDefinition.Is(member.OriginalDefinition) == true;
+            if (_changing.Any(use => IsUse(use) && use.IsWritten() && !IsConstructor(_graph.OwnerOf(use)))
+                && code.Any(use => IsUse(use) && Matters(flow, use)))
+                report(ActorRules.Field, member.Locations[0], member.FullName());
+        }
+    }
+
+    private static bool IsConstructor(ISymbol member) =>
+        member is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor };
+
+    private List<IOperation> Reach(IEnumerable<IOperation> code) =>
+        _graph.Reach(code, follows: call => !Telemetry.Is(call), further: InitialValuesOf);
+
+    private IEnumerable<IOperation> CodeOf(params string[] methods) =>
+        _machine.AndBases().SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>()
+            .Where(method => methods.Contains(method.Name.Split('.').Last()) && !method.IsStatic
+                && (method.IsOverride || method.DeclaredAccessibility == Accessibility.Public
+                    || !method.ExplicitInterfaceImplementations.IsEmpty))
+            .SelectMany(_graph.CodeOf);
+
+    private IEnumerable<IOperation> FirstState()
+    {
+        if (_withState is null) return [];
+        var given = _machine.AndBases().SelectMany(type => type.InstanceConstructors).SelectMany(_graph.CodeOf)
+            .Where(one => one is IInvocationOperation { Arguments.Length: > 0 } call && IsConstructor(call.TargetMethod)
+                ? call.TargetMethod.ContainingType.Is(_withState)
+                : ValueFlow.AssignedBy(one) is { Name: "State" } state && state.ContainingType.Is(_withState))
+            .SelectMany(one => one.DescendantsAndSelf()).ToArray();
+        return given.Length > 0 || _withState.TypeArguments[0] is not INamedTypeSymbol created
+            ? given
+            : created.InstanceConstructors.Where(one => one.Parameters.IsEmpty).SelectMany(one => _graph.ToCreate(one))
+                .SelectMany(_graph.CodeOf);
+    }
+
+    /// <summary>
+    /// Returns the code that gave a member its first value, if each process runs that. The members of a command or a stored
+    /// object come from the log instead.
+    /// </summary>
+    private IEnumerable<IOperation> InitialValuesOf(IOperation use)
+    {
+        if (use is not (IFieldReferenceOperation or IPropertyReferenceOperation)) return [];
+        var member = CallGraph.UsedBy(use)!.OriginalDefinition;
+        var isOwn = _machine.AndBases().Any(type => type.OriginalDefinition.Is(member.ContainingType));
+        var isOfProcess = member.IsStatic || isOwn || member is IFieldSymbol { IsReadOnly: true } && use.IsOnThis();
+        return !isOfProcess ? [] : member.ContainingType.Constructors.SelectMany(_graph.CodeOf)
+            .Where(one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition))
+            .SelectMany(one => one.DescendantsAndSelf()).Concat(_graph.CodeOf(member));
+    }
+
+    /// <summary>A serializer reads the members of these, although no code does.</summary>
+    private HashSet<ISymbol> StoredClasses()
+    {
+        var written = _changing.Concat(_saving).OfType<IInvocationOperation>().Select(call => call.TargetMethod)
+            .Where(method => method.Name.StartsWith("Serialize", StringComparison.Ordinal) || method.Name == "Write")
+            .SelectMany(method => method.TypeArguments);
+        var roots = _machine.AndBases().SelectMany(type => type.TypeArguments).Concat(written).ToList();
+        while (true)
+        {
+            var stored = TypeParts.ClassesOf(roots);
+            var derived = _graph.Types.Where(type => !stored.Contains(type) && type.AndBases().Concat(type.AllInterfaces)
+                .Any(one => one.IsInSource() && stored.Contains(one.OriginalDefinition))).Except(roots).ToArray();
+            if (derived.Length == 0) return stored;
+            roots.AddRange(derived);
+        }
+    }
+
+    private bool Matters(ValueFlow flow, IOperation source) => flow.From(source).Any(step => step.User switch
+    {
+        _ when ValueFlow.AssignedBy(step.User) is { } holder => IsStored(holder),
+        IAssignmentOperation => true,
+        IReturnOperation => ValueFlow.LambdaOf(step.User) is null && !flow.IsCalled(_graph.OwnerOf(step.User)),
+        IInvocationOperation call => MayKeep(call, step.Value),
+        IExpressionStatementOperation => step.Value is IInvocationOperation { Arguments.Length: > 0 } call
+            && !call.TargetMethod.IsInSource() && ValueFlow.AssignedBy(call) is null,
+        IConditionalOperation { Type: null } choice => !OnlyTells(choice.WhenTrue) || !OnlyTells(choice.WhenFalse),
+        IThrowOperation or IUsingOperation => false,
+        _ => !ValueFlow.IsExpression(step.User),
+    });
+
+    private bool IsStored(ISymbol holder) => holder switch
+    {
+        ILocalSymbol local => local.IsRef,
+        IParameterSymbol parameter => parameter.RefKind != RefKind.None,
+        _ => !holder.ContainingType.IsAnonymousType && (!holder.IsInSource() || holder.ContainingType.IsTupleType
+            || (!holder.IsStatic && !holder.IsGivenUp() && _stored.Contains(holder.ContainingType.OriginalDefinition))),
+    };
+
+    /// <summary>Whether the value goes to an object whose code is unknown, such as a collection.</summary>
+    private static bool MayKeep(IInvocationOperation call, IOperation value) => call.Instance != value
+        && call.Instance?.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String, Name: not "TimeProvider" }
+        && !call.TargetMethod.IsInSource();
+
+    /// <summary>Whether a statement does nothing but log and measure, as that about a slow command does.</summary>
+    private bool OnlyTells(IOperation? statement, int depth = 0) => statement switch
+    {
+        null or IVariableDeclarationGroupOperation => true,
+        IBlockOperation block => block.Operations.All(one => OnlyTells(one, depth)),
+        IExpressionStatementOperation inner => OnlyTells(inner.Operation, depth),
+        IConditionalAccessOperation access => OnlyTells(access.WhenNotNull, depth),
+        IConditionalOperation choice => OnlyTells(choice.WhenTrue, depth) && OnlyTells(choice.WhenFalse, depth),
+        _ when Telemetry.Is(statement) => true,
+        _ when ValueFlow.AssignedBy(statement) is IFieldSymbol or IPropertySymbol => IsCounter(ValueFlow.AssignedBy(statement)!),
+        IInvocationOperation call => depth < 4 && call.TargetMethod.IsInSource() && _graph.TargetsOf(call).All(
+            target => _graph.CodeOf(target).OfType<IBlockOperation>().Take(1).All(body => OnlyTells(body, depth + 1))),
+        _ => false,
+    };
+
+    /// <summary>Whether a member is in no snapshot, and so no part of the state.</summary>
+    private bool IsCounter(ISymbol member) =>
+        !IsStored(member) && !_saving.Any(use => member.OriginalDefinition.Is(CallGraph.UsedBy(use)?.OriginalDefinition));
+}

@@ -1,0 +1,81 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Raft.Analyzers;
+
+/// <summary>Follows a value through expressions, variables, members, arguments and results.</summary>
+/// <param name="graph">The compilation.</param>
+/// <param name="code">The code in which uses count.</param>
+internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
+{
+    private readonly ILookup<ISymbol, IOperation> _uses = code
+        .SelectMany(use => graph.TargetsOf(use).Append(ReadBy(use)).OfType<ISymbol>().Select(used => (Used: used, Use: use)))
+        .ToLookup(one => CallGraph.KeyOf(one.Used), one => one.Use, SymbolEqualityComparer.Default);
+
+    /// <summary>Whether the code calls a method.</summary>
+    public bool IsCalled(ISymbol method) => _uses.Contains(CallGraph.KeyOf(method));
+
+    /// <summary>Returns each step of a value: what is computed from it, and what takes that. Telemetry ends the way.</summary>
+    public IEnumerable<(IOperation Value, IOperation User)> From(IOperation source)
+    {
+        // Within a method that got the value as an argument, results go to that one call, which counts in any case.
+        var (seen, open) = (new HashSet<(IOperation, bool)>(), new Stack<(IOperation Value, bool IsPassed)>([(source, false)]));
+        while (open.Count > 0)
+        {
+            var (value, isPassed) = open.Pop();
+            var user = value.Parent is IArgumentOperation argument ? argument.Parent : value.Parent;
+            if (!seen.Add((value, isPassed)) || user is null || Telemetry.Is(user)) continue;
+            yield return (value, user);
+            if (IsExpression(user)) open.Push((user, isPassed));
+            foreach (var holder in HoldersOf(value, user, isPassed))
+            {
+                var isLocal = holder is ILocalSymbol or IParameterSymbol;
+                foreach (var use in _uses[CallGraph.KeyOf(holder)])
+                    open.Push((use, isLocal && (isPassed || value.Parent is IArgumentOperation)));
+            }
+
+            if (user is IReturnOperation && LambdaOf(user) is { } lambda) open.Push((lambda, isPassed));
+        }
+    }
+
+    public static IOperation? LambdaOf(IOperation operation) =>
+        operation.Ancestors().FirstOrDefault(one => one is IAnonymousFunctionOperation or ILocalFunctionOperation)
+            as IAnonymousFunctionOperation;
+
+    /// <summary>Returns the variable or member to which an operation gives a value; null for none, or for an element.</summary>
+    public static ISymbol? AssignedBy(IOperation user) => user switch
+    {
+        IAssignmentOperation set => Named(set.Target),
+        IIncrementOrDecrementOperation step => Named(step.Target),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation variable } => variable.Symbol,
+        IFieldInitializerOperation initializer => initializer.InitializedFields[0],
+        IPropertyInitializerOperation initializer => initializer.InitializedProperties[0],
+        IInvocationOperation { TargetMethod.ContainingType.Name: "Interlocked" or "Volatile", Arguments.Length: > 0 } call =>
+            Named(call.Arguments[0].Value),
+        _ => null,
+    };
+
+    public static bool IsExpression(IOperation operation) => operation.Type is not null
+        || operation is IInterpolatedStringContentOperation or IArrayInitializerOperation or ISwitchExpressionArmOperation
+            or ISpreadOperation or IPatternOperation or IPropertySubpatternOperation;
+
+    private static ISymbol? Named(IOperation operation) => operation switch
+    {
+        ILocalReferenceOperation local => local.Local,
+        IParameterReferenceOperation parameter => parameter.Parameter,
+        IFieldReferenceOperation field => field.Field,
+        IPropertyReferenceOperation { Property.IsIndexer: false } property => property.Property,
+        _ => null,
+    };
+
+    private static ISymbol? ReadBy(IOperation use) =>
+        use.Parent is ISimpleAssignmentOperation set && set.Target == use ? null : Named(use);
+
+    private IEnumerable<ISymbol> HoldersOf(IOperation value, IOperation user, bool isPassed) =>
+        AssignedBy(user) is { } assigned ? [assigned]
+        : user is IReturnOperation && !isPassed && LambdaOf(user) is null ? [graph.OwnerOf(user)]
+        : value.Parent is IArgumentOperation { Parameter.Ordinal: var place }
+            ? graph.TargetsOf(user).OfType<IMethodSymbol>()
+                .Where(target => target.IsInSource() && place < target.Parameters.Length).Select(one => one.Parameters[place])
+            : [];
+}

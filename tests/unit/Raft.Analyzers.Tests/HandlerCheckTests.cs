@@ -1,0 +1,71 @@
+using Xunit;
+
+namespace Raft.Analyzers.Tests;
+
+public sealed class HandlerCheckTests
+{
+    [Theory]
+    [InlineData("=> ++State.Price;")]
+    [InlineData("=> Next(); int Next() => State.Price++;")]
+    [InlineData("=> Next; int Next => State.Price++;")]
+    [InlineData("{ int Next() => State.Price++; return Next(); }")]
+    [InlineData("=> State.Raise();")]
+    [InlineData("{ var all = State; Lower(all); return 0; } static void Lower(Quote quote) => quote.Price--;")]
+    [InlineData("{ foreach (var part in State.Parts) part.Price = 0; return 0; }")]
+    [InlineData("{ var parts = State.Parts; parts.Clear(); return 0; }")]
+    public async Task A_query_that_changes_its_state_is_reported(string query) =>
+        Assert.Equal(["RAFT016"], await ProblemsAsync(query));
+
+    [Theory]
+    [InlineData("=> State.Due.AddDays(1).Day + State.Name.Remove(1).Length;")]
+    [InlineData("=> State.Cached ??= State.Price;")]
+    [InlineData("=> new Quote().Raise();")]
+    [InlineData("{ var all = State; all = new Quote(); return ++all.Price; }")]
+    [InlineData("{ var price = State.Price; return ++price; }")]
+    [InlineData("{ State.Sorted.Clear(); return 0; }")]
+    [InlineData("=> Sum(save: false); int Sum(bool save) { if (save) State.Price = 1; return 1; }")]
+    public async Task One_that_changes_a_copy_or_a_cache_is_not(string query) => Assert.Empty(await ProblemsAsync(query));
+
+    [Theory]
+    [InlineData("=> await Other.Put(Id()); static string Id() => Guid.NewGuid().ToString();")]
+    [InlineData("=> await Send(Guid.NewGuid().ToString()); Task Send(string id) => Other.Put(id);")]
+    [InlineData("=> await Other.Put(new Order().Id); class Order { public string Id { get; } = $\"{Guid.NewGuid()}\"; }")]
+    [InlineData("{ if (Random.Shared.Next(2) == 0) await Other.Put(\"won\"); }")]
+    public async Task A_random_value_that_reaches_an_awaited_command_is_reported(string command) =>
+        Assert.Equal(["RAFT018"], await ProblemsAsync(command: command));
+
+    [Theory]
+    [InlineData("{ await Task.Delay(Random.Shared.Next(9)); await Other.Put(\"late\"); }")]
+    [InlineData("{ State.Name = Guid.NewGuid().ToString(); await Other.Put(\"named\"); }")]
+    public async Task One_that_stays_in_the_handler_is_not(string command) => Assert.Empty(await ProblemsAsync(command: command));
+
+    private static Task<IEnumerable<string>> ProblemsAsync(string query = "=> 0;", string command = "{ }") =>
+        ActorDiagnostics.IdsAsync($$"""
+            using System;
+            using System.Collections.Generic;
+            using System.Text.Json.Serialization;
+            using System.Threading.Tasks;
+            using Raft.ReplicatedActors;
+            using Raft.ReplicatedActors.Typed;
+
+            class Quote
+            {
+                public int Price { get; set; }
+                public string Name { get; set; }
+                public DateTime Due { get; set; }
+                public List<Quote> Parts { get; } = [];
+                public List<Quote> Sorted => [.. Parts];
+                [JsonIgnore] public int? Cached { get; set; }
+                public int Raise() => Price += 1;
+            }
+
+            interface IQuote : IActor { [ReadOnly] Task<int> Ask(); Task Run(); Task Put(string id); }
+            class Quotes : ReplicatedActor<Quote>, IQuote
+            {
+                IQuote Other => Context.Get<IQuote>("other");
+                public async Task Put(string id) { }
+                public async Task<int> Ask() {{query}}
+                public async Task Run() {{command}}
+            }
+            """);
+}
