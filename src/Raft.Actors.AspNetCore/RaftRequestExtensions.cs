@@ -8,7 +8,10 @@ namespace Raft.Actors.AspNetCore;
 /// <summary>Reads the headers of the API in an application's own endpoints.</summary>
 public static class RaftRequestExtensions
 {
-    /// <summary>Gets the header <c>Idempotency-Key</c>. Pass it with a command, so that the caller can repeat it.</summary>
+    /// <summary>
+    /// Gets the header <c>Idempotency-Key</c>. Pass it with a command, so that the caller can repeat it. The key belongs to the
+    /// request's user, whichever client sends it.
+    /// </summary>
     /// <param name="request">The request.</param>
     /// <returns>The key; null if the request has none.</returns>
     /// <exception cref="BadHttpRequestException">The key is invalid, or given more than once; the response is 400.</exception>

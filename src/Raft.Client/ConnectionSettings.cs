@@ -7,7 +7,6 @@ namespace Raft.Client;
 /// <summary>A parsed connection string. No message quotes a value, because a misplaced token could be part of it.</summary>
 internal sealed class ConnectionSettings
 {
-    /// <summary>The default of <c>raft.idempotency-retention</c>: the cluster remembers each key at least this long.</summary>
     private const string DefaultSeconds = "10";
     private const int MaxSeconds = 3600;
 

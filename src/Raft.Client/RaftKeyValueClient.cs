@@ -135,12 +135,8 @@ public sealed class RaftKeyValueClient : IDisposable
         ArgumentNullException.ThrowIfNull(transaction);
         var isRead = transaction.Then.Concat(transaction.Else)
             .All(operation => operation.Kind is KeyOperationKind.Get or KeyOperationKind.GetPrefix);
-        var call = new StoreCall(HttpMethod.Post, "txn")
-        {
-            Body = TransactionJson.Of(transaction),
-            IdempotencyKey = idempotencyKey ?? (isRead ? null : Guid.NewGuid()),
-            IsRead = isRead,
-        };
+        var call = new StoreCall(HttpMethod.Post, "txn") { Body = TransactionJson.Of(transaction), IsRead = isRead };
+        if (!isRead || idempotencyKey is not null) call = call.Once(idempotencyKey);
         return (await _calls.RequireAsync(call, CoordinationJson.Default.TransactionResultJson, cancellationToken)
             .ConfigureAwait(false)).Json.ToResult();
     }
@@ -238,7 +234,7 @@ public sealed class RaftKeyValueClient : IDisposable
     private static StoreCall Write(HttpMethod method, string key, long? ifRevision, Guid? idempotencyKey)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
-        return new(method, PathOf(key)) { IfRevision = ifRevision, IdempotencyKey = idempotencyKey ?? Guid.NewGuid() };
+        return new StoreCall(method, PathOf(key)) { IfRevision = ifRevision }.Once(idempotencyKey);
     }
 
     private static string PathOf(string key) => $"kv/{StoreCalls.Segment(key, nameof(key))}";

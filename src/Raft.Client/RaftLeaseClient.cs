@@ -29,8 +29,7 @@ public sealed class RaftLeaseClient
         var call = new StoreCall(HttpMethod.Post, "leases")
         {
             Body = Encoding.UTF8.GetBytes(Invariant($"{{\"ttlMs\":{(long)Math.Ceiling(timeToLive.TotalMilliseconds)}}}")),
-            IdempotencyKey = idempotencyKey ?? Guid.NewGuid(),
-        };
+        }.Once(idempotencyKey);
         return (await _calls.RequireAsync(call, CoordinationJson.Default.GrantJson, cancellationToken).ConfigureAwait(false))
             .Json.Id;
     }
@@ -59,11 +58,7 @@ public sealed class RaftLeaseClient
     /// <returns>False if the lease had ended before.</returns>
     public async Task<bool> RevokeAsync(long lease, Guid? idempotencyKey = null, CancellationToken cancellationToken = default)
     {
-        var call = new StoreCall(HttpMethod.Delete, PathOf(lease))
-        {
-            IdempotencyKey = idempotencyKey ?? Guid.NewGuid(),
-            Negative = StoreCall.NoSuchLease,
-        };
+        var call = new StoreCall(HttpMethod.Delete, PathOf(lease)) { Negative = StoreCall.NoSuchLease }.Once(idempotencyKey);
         return await _calls.SendAsync(call, CoordinationJson.Default.RevokedJson, cancellationToken).ConfigureAwait(false)
             is not null;
     }

@@ -100,7 +100,7 @@ public sealed class RaftLockClient
 
     private async Task<bool> ChangeAsync(StoreCall call, Guid? idempotencyKey, CancellationToken cancellationToken)
     {
-        var once = call with { IdempotencyKey = idempotencyKey ?? Guid.NewGuid() };
+        var once = call.Once(idempotencyKey);
         return await _calls.SendAsync(once, CoordinationJson.Default.LockChangeJson, cancellationToken).ConfigureAwait(false)
             is not null;
     }

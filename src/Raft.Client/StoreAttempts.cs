@@ -48,7 +48,7 @@ internal sealed class StoreAttempts(ConnectionSettings settings, TimeProvider ti
             : call.Path;
         var request = new HttpRequestMessage(call.Method, new Uri(node, target));
         if (settings.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        call.Complete(request);
+        call.Complete(request, settings.Timeout);
         return request;
     }
 

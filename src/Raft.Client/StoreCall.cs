@@ -16,11 +16,17 @@ internal sealed record StoreCall(HttpMethod Method, string Path)
     /// <summary>The title of the problem of a condition that does not hold.</summary>
     public const string ConditionFailed = "Condition failed";
 
+    /// <summary>How long a key of this client outlasts its call, for an attempt that a node or a proxy still has.</summary>
+    private static readonly TimeSpan KeyMargin = TimeSpan.FromMinutes(1);
+
     /// <summary>The body: JSON for a POST, and otherwise a value.</summary>
     public ReadOnlyMemory<byte>? Body { get; init; }
 
-    /// <summary>Makes all attempts one write; null if repeating the request does no harm.</summary>
+    /// <summary>The caller's key, which makes several calls one write; null if it has given none.</summary>
     public Guid? IdempotencyKey { get; init; }
+
+    /// <summary>Without that, makes the attempts of this call one write; null if repeating the request does no harm.</summary>
+    public Guid? OwnKey { get; init; }
 
     /// <summary>The revision that the key must have; 0 if it must not exist; null for no condition.</summary>
     public long? IfRevision { get; init; }
@@ -37,10 +43,16 @@ internal sealed record StoreCall(HttpMethod Method, string Path)
     /// <summary>Whether a late answer is worthless, so that further nodes are asked while the first one is silent.</summary>
     public bool IsUrgent { get; init; }
 
+    /// <summary>Returns the call as a write that is applied once.</summary>
+    public StoreCall Once(Guid? key) => key is null ? this with { OwnKey = Guid.NewGuid() } : this with { IdempotencyKey = key };
+
     /// <summary>Adds the headers and the content.</summary>
-    public void Complete(HttpRequestMessage request)
+    /// <param name="request">An attempt.</param>
+    /// <param name="timeout">The time for all attempts. Nobody can repeat the call's own key after that.</param>
+    public void Complete(HttpRequestMessage request, TimeSpan timeout)
     {
-        if (IdempotencyKey is { } key) request.Headers.Add("Idempotency-Key", key.ToString());
+        var key = OwnKey is { } own ? $"{own};raft-ttl={(long)(timeout + KeyMargin).TotalSeconds}" : IdempotencyKey?.ToString();
+        if (key is not null) request.Headers.Add("Idempotency-Key", key);
         if (IfRevision == 0) request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
         if (IfRevision > 0) request.Headers.IfMatch.Add(new EntityTagHeaderValue($"\"{IfRevision}\""));
         if (Body is not { } body) return;

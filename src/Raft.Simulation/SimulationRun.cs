@@ -141,7 +141,7 @@ internal sealed class SimulationRun(RunPlan plan, TraceRecorder? recorder = null
     private string QuotaSetting(SimulationOptions options) =>
         options.DrawLimits && options.Workload == SimulationOptions.KeyValue
         && new SeededRandom(plan.ScheduleSeed, "quota").Chance(plan.Focus is null ? 0.06 : 0.12)
-            ? "\nraft.max-state-bytes = 300"
+            ? "\nraft.max-state-bytes = 300\nraft.idempotency-key-lifetime = 2s"
             : "";
 
     private static string BootstrapSetting(SimulationOptions options) =>

@@ -34,6 +34,7 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
             await PrepareChangeAsync(context, caller, inApi, isWrite: needed == Role.Write).ConfigureAwait(false);
         context.Features.Set(caller);
         if (caller.Scope is { } scope) context.Features.Set(scope);
+        if (caller.Name != Caller.Root.Name) context.Features.Set(new IssuedToken(caller.Name));
         if (!IsStream(context)) return;
         if (caller.Role < Role.Admin) context.Features.Set(new OldestWatch(caller.CreatedAfter));
         var ended = new TaskCompletionSource();

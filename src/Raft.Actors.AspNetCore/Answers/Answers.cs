@@ -267,7 +267,7 @@ internal sealed record LogEntryAnswer(
         {
             EntryKind.Command => "command",
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => "open-session",
-            EntryKind.Upgrade or EntryKind.SecondUpgrade => "upgrade",
+            EntryKind.Upgrade or EntryKind.SecondUpgrade or EntryKind.KeyLifetime => "upgrade",
             EntryKind.Readmission => "readmission",
             EntryKind.EffectsDelivered => "effects-delivered",
             EntryKind.Configuration => "members",

@@ -13,12 +13,12 @@ internal static class IdempotencyHeader
     public static OpenApiParameter Parameter => ApiDocument.Header(
         ApiNames.IdempotencyKeyHeader,
         "An identifier for this write, such as a UUID. Repeating the write with the same key applies it only once and returns "
-        + "the first response. 1 to 255 printable ASCII characters. The cluster remembers the newest `raft.max-sessions` keys, "
-        + "each for `raft.session-timeout` and at least for `raft.idempotency-retention`. If too many keys are younger than "
-        + "that, a write with a new key is rejected with 429. A key that was used for another write is rejected with 400.",
+        + "the first response. 1 to 255 printable ASCII characters. The cluster remembers a key for 24 hours "
+        + "(`raft.idempotency-key-lifetime`), or for N seconds if it ends in `;raft-ttl=N`. A key that was used for another "
+        + "write, or by another token or user, is rejected with 400.",
         "5f1c2b7e-8a34-4a52-9c0e-2f6d1b9a7c11");
 
-    /// <summary>Reads the key; null if the header is missing.</summary>
+    /// <summary>Reads the key as that of the request's token, or else of its user; null if the header is missing.</summary>
     /// <exception cref="RequestProblemException">The key is invalid, or given more than once.</exception>
     public static IdempotencyKey? Of(HttpRequest request)
     {
@@ -29,8 +29,11 @@ internal static class IdempotencyHeader
         {
             // The IETF's draft of the header puts the key in quotes; most clients don't.
             var text = values.ToString();
-            return IdempotencyKey.Parse(
+            var key = IdempotencyKey.Parse(
                 HeaderUtilities.IsQuoted(text) ? $"{HeaderUtilities.UnescapeAsQuotedString(text)}" : text);
+            var http = request.HttpContext;
+            return key.OwnedBy(
+                http.Features.Get<IssuedToken>() is { } token ? KeyOwner.OfToken(token.Name) : KeyOwner.Of(http.User));
         }
         catch (FormatException e)
         {
@@ -41,3 +44,7 @@ internal static class IdempotencyHeader
     private static RequestProblemException Bad(string detail) =>
         RequestProblemException.BadRequest("Invalid idempotency key", detail);
 }
+
+/// <summary>The feature of a request whose token is not that of the operator.</summary>
+/// <param name="Name">The token's name, which a token that replaces it can have, too.</param>
+internal sealed record IssuedToken(string Name);

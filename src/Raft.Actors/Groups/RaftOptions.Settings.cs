@@ -97,9 +97,7 @@ public sealed partial class RaftOptions
     /// <summary>Whether a leader transfers leadership when its host stops (dissertation §3.10). Default on.</summary>
     public bool? TransferAtShutdown { get; set; }
 
-    /// <summary>
-    /// How long the group remembers an unused session or idempotency key, in log time (dissertation §6.3). Default 1 h.
-    /// </summary>
+    /// <summary>How long the group remembers an unused session, in log time (dissertation §6.3). Default 1 h.</summary>
     public TimeSpan? SessionTimeout { get; set; }
 
     /// <summary>Time after which the leader retries a failed delivery of an effect. Default 1 s.</summary>
@@ -118,21 +116,19 @@ public sealed partial class RaftOptions
     public int? MaxEffectsInProgress { get; set; }
 
     /// <summary>
-    /// Minimum time for which the group remembers an idempotency key, in log time; a value below the client's request timeout is
-    /// raised to it. Default 10 s.
+    /// How long the group remembers an idempotency key and its answer, in log time; a value below the client's request timeout is
+    /// raised to it. Default 24 h.
     /// </summary>
-    public TimeSpan? IdempotencyRetention { get; set; }
+    public TimeSpan? IdempotencyKeyLifetime { get; set; }
 
-    /// <summary>
-    /// Maximum number of sessions that the group remembers, and also of idempotency keys; at least 1. Default 16,384.
-    /// </summary>
+    /// <summary>Maximum number of sessions that the group remembers; at least 1. Default 16,384.</summary>
     public int? MaxSessions { get; set; }
 
     /// <summary>Maximum number of replies that the group keeps for one session; at least 1. Default 16,384.</summary>
     public int? MaxSessionReplies { get; set; }
 
     /// <summary>
-    /// Maximum number of bytes of the results that the group keeps for all sessions and keys; at least 1. Default 64 MiB.
+    /// Maximum number of bytes of the results that the group keeps for all sessions; at least 1. Default 64 MiB.
     /// </summary>
     public int? MaxSessionBytes { get; set; }
 
@@ -349,7 +345,7 @@ public sealed partial class RaftOptions
         ("effect-timeout", EffectTimeout),
         ("timer-checkpoint-interval", TimerCheckpointInterval),
         ("max-effects-in-progress", MaxEffectsInProgress),
-        ("idempotency-retention", IdempotencyRetention),
+        ("idempotency-key-lifetime", IdempotencyKeyLifetime),
         ("max-sessions", MaxSessions),
         ("max-session-replies", MaxSessionReplies),
         ("max-session-bytes", MaxSessionBytes),

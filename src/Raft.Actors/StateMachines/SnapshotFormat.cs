@@ -86,10 +86,14 @@ internal static class SnapshotFormat
         UsedAt = ToMilliseconds(key.UsedAt),
         Command = UnsafeByteOperations.UnsafeWrap(key.Command.ToBytes()),
         Reply = ToProto(key.Reply),
+        IsBrief = key.IsBrief,
     };
 
-    private static KeyState FromProto(UsedKey p) => new(
-        new IdempotencyKey(p.Key), ToTime(p.UsedAt), Digest.ReadRequired(p.Command.Span), FromProto(p.Reply));
+    private static KeyState FromProto(UsedKey p) =>
+        new(new IdempotencyKey(p.Key), ToTime(p.UsedAt), Digest.ReadRequired(p.Command.Span), FromProto(p.Reply))
+        {
+            IsBrief = p.IsBrief,
+        };
 
     private static PendingEffect ToProto(Effect effect) => new()
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
 using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.StateMachines;
@@ -125,6 +126,9 @@ internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0,
 {
     /// <summary>The highest version with which an applied command was marked; 0 if none was.</summary>
     public int Version { get; init; }
+
+    /// <inheritdoc cref="KeyUse"/>
+    public KeyUse Keys { get; init; }
 
     /// <summary>Whether the state machine takes no entries until its store has caught up. Then it reports again.</summary>
     public bool IsFull { get; init; }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -88,11 +89,14 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
         }
     }
 
-    /// <summary>A key belongs to the bytes of its command, which no build may change. So the rest goes beside them.</summary>
+    /// <summary>
+    /// A key belongs to its user and to the bytes of its command, which no build may change. So the rest goes beside them.
+    /// </summary>
     private static Task<Applied<ReadOnlyMemory<byte>>> ProposeWithKeyAsync(
         IRaftClient group, ActorCommand command, IdempotencyKey key, CancellationToken cancellationToken)
     {
         var (call, plain) = (command.Call, command.Clone());
+        key = key.OwnedBy(KeyOwner.Of(RequestValues.Parse(call.Request)?.User));
         var beside = new CommandMetadata { ShapeId = call.ShapeId, Shape = call.Shape, Request = call.Request };
         (plain.Call.ShapeId, plain.Call.Shape, plain.Call.Request) = (0, ByteString.Empty, ByteString.Empty);
         return group is IMetadataClient client

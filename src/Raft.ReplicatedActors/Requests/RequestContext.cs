@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Claims;
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 
 namespace Raft.ReplicatedActors.Requests;
 
@@ -28,6 +29,9 @@ public static class RequestContext
 
     /// <summary>The handler after whose end the calling code has got a context of its own.</summary>
     private static readonly AsyncLocal<IHandlerScope?> Outlived = new();
+
+    /// <summary>The user also owns the idempotency keys that the clients of state machines send.</summary>
+    static RequestContext() => KeyOwner.CurrentUser = static () => User;
 
     /// <summary>All values, by their keys, which are case-sensitive.</summary>
     public static IReadOnlyDictionary<string, string> Values => Own.Values;

@@ -2,17 +2,13 @@ using System.Collections.Immutable;
 using System.Security.Claims;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
+using KeyOwner = Raft.Actors.Protocol.KeyOwner;
 
 namespace Raft.ReplicatedActors.Requests;
 
 /// <summary>The content of a <see cref="RequestContext"/>. Immutable.</summary>
 internal sealed class RequestValues
 {
-    /// <summary>
-    /// The claim that a token has in place of <see cref="ClaimTypes.NameIdentifier"/> unless claims are mapped.
-    /// </summary>
-    private const string Subject = "sub";
-
     private readonly RequestUser? _user;
     private readonly Func<ClaimsPrincipal?>? _findUser;
     private ByteString? _bytes;
@@ -77,7 +73,7 @@ internal sealed class RequestValues
         {
             Authentication = identity.AuthenticationType,
             Name = identity.Name ?? "",
-            Id = (identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst(Subject))?.Value ?? "",
+            Id = KeyOwner.IdOf(identity) ?? "",
             Roles = { user.Identities.SelectMany(one => one.FindAll(one.RoleClaimType)).Select(role => role.Value).Distinct() },
         };
     }

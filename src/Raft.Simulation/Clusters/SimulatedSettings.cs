@@ -20,12 +20,14 @@ internal static class SimulatedSettings
         ["", "raft.max-pending-proposals = 2", "raft.max-pending-reads = 1"],
         ["", "raft.journal-timeout = 2s"],
         ["", "raft.log-cache-bytes = 1", "raft.log-cache-bytes = 500"],
-        ["", "raft.session-timeout = 2s", "raft.max-sessions = 2", "raft.max-session-replies = 1", "raft.max-session-bytes = 8"],
+        ["", ShortMemory, "raft.max-sessions = 2", "raft.max-session-replies = 1", "raft.max-session-bytes = 8"],
         ["", SmallAppends, $"{SmallAppends}\nraft.max-inflight-bytes = 6KiB"],
     ];
 
     /// <summary>Clients that search for a leader as often as the default says cause a third of all steps.</summary>
     private const string RareSearches = "raft.client.retry-interval = 200ms";
+
+    private const string ShortMemory = "raft.session-timeout = 2s\nraft.idempotency-key-lifetime = 2s";
 
     private const string SmallAppends =
         "raft.max-command-bytes = 1KiB\nraft.max-append-bytes = 6KiB\nraft.client.max-batch-bytes = 6KiB";

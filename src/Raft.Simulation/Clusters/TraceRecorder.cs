@@ -103,6 +103,7 @@ internal sealed class TraceRecorder(int group = 0)
             EntryKind.Command => group.Workload.Describe(entry.Command),
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => "open session",
             EntryKind.Upgrade or EntryKind.SecondUpgrade => "upgrade",
+            EntryKind.KeyLifetime => "key lifetime",
             EntryKind.Readmission => "readmission",
             EntryKind.EffectsDelivered => "effects delivered",
             EntryKind.Configuration => $"members {MembersCodec.Decode(entry.Command)}",

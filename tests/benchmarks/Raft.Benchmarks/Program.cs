@@ -27,6 +27,7 @@ command.Add(JournalNode.Create());
 command.Add(ImportCommand.Create());
 command.Add(PlannerCommand.Create());
 command.Add(HttpCommand.Create());
+command.Add(IdempotencyCommand.Create());
 command.Add(RestartCommand.Create());
 command.Add(OrleansCommand.Create());
 command.Add(CounterNodeCommand.Create());

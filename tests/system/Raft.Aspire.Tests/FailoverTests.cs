@@ -37,6 +37,7 @@ public sealed class FailoverTests
         Assert.Equal("abb", Nodes);
         Assert.Equal(keys[0], keys[1]);
         Assert.NotEqual(keys[1], keys[2]);
+        Assert.Matches(@"^[-0-9a-f]{36};raft-ttl=\d+$", keys[0]);
         Assert.All(_sent, request => Assert.Equal("Bearer secret", $"{request.Headers.Authorization}"));
     }
 

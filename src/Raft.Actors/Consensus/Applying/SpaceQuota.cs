@@ -1,6 +1,7 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Applying;
@@ -11,6 +12,9 @@ namespace Raft.Actors.Applying;
 /// </summary>
 internal sealed class SpaceQuota(RaftSettings settings)
 {
+    /// <summary>How far idempotency keys alone may exceed the quota, through commands that need no space.</summary>
+    private const long KeyReserve = 64 << 20;
+
     private ReplicaStore? _store;
     private bool _canWeigh;
 
@@ -24,6 +28,12 @@ internal sealed class SpaceQuota(RaftSettings settings)
     public ISizedStateMachine? Machine { get; private set; }
 
     /// <summary>The size that the state machine reported last.</summary>
+    public long MachineBytes { get; private set; }
+
+    /// <inheritdoc cref="KeyUse"/>
+    public KeyUse Keys { get; private set; }
+
+    /// <summary>What counts towards the quota: the state machine and the idempotency keys.</summary>
     public long StateBytes { get; private set; }
 
     /// <summary>The quota in bytes; 0 for none. Any thread may ask.</summary>
@@ -43,8 +53,12 @@ internal sealed class SpaceQuota(RaftSettings settings)
             + $"have filled it, you can also delete unused items through the API.{UnusedStores}"
         : IsExceeded
             ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or "
-                + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.")
+                + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.") + OfKeys
             : null;
+
+    private string OfKeys => Keys.Bytes == 0
+        ? ""
+        : $" Idempotency keys take {Keys.Bytes} bytes until they expire; raft.idempotency-key-lifetime sets when.";
 
     private string UnusedStores => _store?.Folder?.Unused is [_, ..] ? " It also keeps unused state stores: see the doctor." : "";
 
@@ -60,10 +74,10 @@ internal sealed class SpaceQuota(RaftSettings settings)
         if (settings.IsQuotaAutomatic && store.TakesCheckpoints) _diskBytes = store.Folder!.Space.Total;
     }
 
-    public void OnApplied(long stateBytes)
+    public void OnApplied(long machineBytes, KeyUse keys)
     {
-        StateBytes = stateBytes;
-        _store?.Folder?.Budget.Report(stateBytes);
+        (MachineBytes, Keys, StateBytes) = (machineBytes, keys, machineBytes + keys.Bytes);
+        _store?.Folder?.Budget.Report(StateBytes);
     }
 
     /// <summary>Returns how much the state may still grow; null without a quota.</summary>
@@ -85,14 +99,20 @@ internal sealed class SpaceQuota(RaftSettings settings)
 
     public void OnWeighed(long bytes) => _weighing -= bytes;
 
-    /// <summary>A client needs a session for its deletions, too. Sessions have limits of their own.</summary>
+    /// <summary>A client needs a session or a key for its deletions, too. Sessions have limits of their own.</summary>
     public bool NeedsSpace(Proposal proposal)
     {
-        // On a full disk, a command must also free the room that it takes in the log and in the store.
-        if (proposal.Growth is { } growth) return growth + (IsDiskFull ? 2L * proposal.Command.Length : 0) > 0;
+        var key = (proposal.Origin as KeyedCommand)?.Key;
+        if (key is not null && MaxBytes > 0 && Keys.Bytes - KeyReserve > MaxBytes) return true;
+
+        // On a full disk, a command must also free the room that it takes in the log and in the store. With a key that stays for
+        // long, it must free something.
+        var needed = IsDiskFull ? 2L * proposal.Command.Length : key is { OwnLifetime: null } ? 1 : 0;
+        if (proposal.Growth is { } growth) return growth + needed > 0;
         try
         {
-            return proposal.Kind == EntryKind.Command && (Machine?.NeedsSpace(proposal.Command) ?? true);
+            return proposal.Kind == EntryKind.Command
+                && (Machine?.NeedsSpace(proposal.Command) ?? (IsDiskFull || key is not null));
         }
         catch (Exception)
         {

@@ -66,6 +66,9 @@ internal sealed class StateMachineLink(
     /// </summary>
     public (int Version, LogIndex MembersAt) Reported { get; set; }
 
+    /// <summary>The index of the members, if the last leader knew that all of them can give keys a lifetime; else null.</summary>
+    public LogIndex? KeyKeepersAt { get; set; }
+
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
 
@@ -139,8 +142,8 @@ internal sealed class StateMachineLink(
         var empty = machine();
         Capabilities = Capabilities.Of(empty);
         Features = Capabilities.Deciding is { } deciding
-            ? new(Protocol.Features.Decisions | Protocol.Features.Moves, deciding.LatestFormat)
-            : new(Protocol.Features.None, Capabilities.Versions?.Latest ?? 0);
+            ? new(Protocol.Features.Decisions | Protocol.Features.Moves | Protocol.Features.KeyLifetime, deciding.LatestFormat)
+            : new(Protocol.Features.KeyLifetime, Capabilities.Versions?.Latest ?? 0);
         var stores = store.Start(context, Capabilities, numbers);
         Quota.Start(Capabilities, store);
         telemetry.Gauges.Alarms = integrity;
@@ -151,7 +154,7 @@ internal sealed class StateMachineLink(
             : new StateMachineAdapter(Capabilities, context.Parent, settings, () => Quota.MaxBytes);
         telemetry.Limits.Add(this, () =>
         [
-            new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : Quota.MaxBytes),
+            new(LimitNames.StateBytes, Quota.StateBytes, Quota is { Machine: null, StateBytes: 0 } ? 0 : Quota.MaxBytes),
             new(LimitNames.PendingReads, Unanswered, settings.MaxPendingReads),
             .. Leases?.ReadLimits() ?? [],
             .. adapter?.ReadLimits() ?? [],
@@ -291,7 +294,7 @@ internal sealed class StateMachineLink(
     public void OnApplied(EntriesApplied applied)
     {
         LastApplied = applied.LastApplied;
-        Quota.OnApplied(applied.StateBytes);
+        Quota.OnApplied(applied.StateBytes, applied.Keys);
         HasTimers = applied.HasTimers;
         (Version, _isFull) = (applied.Version, applied.IsFull);
         _queue.OnApplied(LastApplied);
@@ -305,6 +308,10 @@ internal sealed class StateMachineLink(
         if (!_isFull && _reapplying?.OnApplied(LastApplied) == true) _reapplying = null;
         HandOut();
     }
+
+    /// <summary>Keeps what the leader says that the members can apply.</summary>
+    public void OnHeartbeat(AppendEntries heartbeat, LogIndex membersAt) =>
+        (Reported, KeyKeepersAt) = ((heartbeat.MembersVersion, membersAt), heartbeat.MembersKeepKeys ? membersAt : null);
 
     /// <summary>The state machine has answered queries.</summary>
     public void OnAnswered(QueriesAnswered answered) => Unanswered -= answered.Count;

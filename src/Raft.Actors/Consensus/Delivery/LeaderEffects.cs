@@ -2,6 +2,7 @@ using Raft.Actors.Applying;
 using Raft.Actors.Hibernation;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.Sessions;
 using Raft.Actors.State;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Transfers;
@@ -10,13 +11,21 @@ namespace Raft.Actors.Delivery;
 
 /// <summary>
 /// The leader hands out the effects of committed commands; no other node does. While some wait for their time, it writes the log
-/// time to the log now and then, because a node that restarts knows no other.
+/// time to the log now and then, because a node that restarts knows no other. It also does so for idempotency keys, which only
+/// an entry removes.
 /// </summary>
 internal sealed class LeaderEffects(
     NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine, LeadershipTransfer transfer,
     LeaderHibernation hibernation)
 {
+    /// <summary>A key that is late takes only space, so an idle group rarely wakes for one.</summary>
+    private static readonly TimeSpan KeyRecordInterval = TimeSpan.FromHours(1);
+
     private readonly TimeSpan _ledSince = leader.Clock.At(node.Now);
+
+    /// <summary>The log time for which the timer is set.</summary>
+    private TimeSpan _recordAt;
+    private LogIndex _lastRecord;
 
     /// <summary>The log time since the last entry.</summary>
     public TimeSpan UnrecordedTime => leader.Clock.At(node.Now) - state.Log.LastTime;
@@ -40,32 +49,55 @@ internal sealed class LeaderEffects(
 
     public void OnApplied(EntriesApplied applied)
     {
-        if (applied.HasTimers && !node.Timers.IsTimerActive(TimeRecordDue.Instance)) AwaitTimeRecord();
+        if (RecordAfter(applied.HasTimers, applied.Keys) is not { } after) return;
+        if (!node.Timers.IsTimerActive(TimeRecordDue.Instance) || DueAt(after) < _recordAt) AwaitTimeRecord(after);
     }
 
     public void OnTimeRecordDue()
     {
-        if (!machine.HasTimers) return;
-        if (UnrecordedTime >= node.Settings.TimerCheckpointInterval && !transfer.IsUnderWay) RecordTime();
-        AwaitTimeRecord();
+        if (RecordAfter(machine.HasTimers, machine.Quota.Keys) is not { } after) return;
+        if (UnrecordedTime >= after && !transfer.IsUnderWay) AppendTime();
+        AwaitTimeRecord(after);
     }
 
-    /// <summary>Appends the log time if timers wait. That is no use of the group, which can hibernate again at once.</summary>
+    /// <summary>Appends the log time if timers wait.</summary>
     public void RecordTime()
     {
-        if (!machine.HasTimers || UnrecordedTime < node.Settings.HeartbeatInterval) return;
-        if (node.Settings.WhyReadOnly() is not null) return;
-        hibernation.Interrupt();
-        log.Append(EntryKind.NoOp);
+        if (machine.HasTimers) AppendTime();
     }
 
     public void OnSteppedDown() => node.Timers.Cancel(TimeRecordDue.Instance);
 
-    private void AwaitTimeRecord()
+    /// <summary>The group can hibernate again at once. Like a deletion, the expiry of keys may use the reserve.</summary>
+    private void AppendTime()
     {
-        var left = node.Settings.TimerCheckpointInterval - UnrecordedTime;
-        var wait = left > node.Settings.HeartbeatInterval ? left : node.Settings.HeartbeatInterval;
-        node.Schedule(TimeRecordDue.Instance, wait);
+        var left = machine.Quota.Keys.ExpireIn;
+        if (left <= TimeSpan.Zero ? machine.LastApplied < _lastRecord : UnrecordedTime < node.Settings.HeartbeatInterval) return;
+        if (node.Settings.WhyReadOnly() is not null && !(left <= UnrecordedTime && node.Settings.Attached.IsOnReserve())) return;
+        hibernation.Interrupt();
+        log.Append(EntryKind.NoOp);
+        _lastRecord = state.Log.LastIndex;
+    }
+
+    /// <summary>Returns how long after the last entry the log time is recorded; null if nothing waits for it.</summary>
+    private TimeSpan? RecordAfter(bool hasTimers, KeyUse keys) => (keys.ExpireIn, node.Settings.TimerCheckpointInterval) switch
+    {
+        ({ Ticks: <= 0 }, _) => TimeSpan.Zero,
+        (_, var interval) when hasTimers => interval,
+        ({ } left, var interval) => left < interval ? interval : left < KeyRecordInterval ? left : KeyRecordInterval,
+        _ => null,
+    };
+
+    private TimeSpan DueAt(TimeSpan after)
+    {
+        var (due, soonest) = (state.Log.LastTime + after, leader.Clock.At(node.Now) + node.Settings.HeartbeatInterval);
+        return due > soonest ? due : soonest;
+    }
+
+    private void AwaitTimeRecord(TimeSpan after)
+    {
+        _recordAt = DueAt(after);
+        node.Schedule(TimeRecordDue.Instance, _recordAt - leader.Clock.At(node.Now));
     }
 }
 

@@ -73,7 +73,7 @@ internal sealed class NodeInspector(
         SpaceAlarm = machine.Quota.Alarm,
         Room = machine.Quota.MeasureRoom(),
         Limits = node.Telemetry.Limits.NearlyFull(),
-        StateBytes = machine.Quota.Machine is null ? snapshots.Newest?.Length ?? 0 : machine.Quota.StateBytes,
+        StateBytes = machine.Quota.Machine is null ? snapshots.Newest?.Length ?? 0 : machine.Quota.MachineBytes,
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
         Preference = transfer.Preference,
         IsHibernating = IsHibernating,

@@ -25,6 +25,7 @@ internal sealed class Leadership
     private readonly IRaftState _state;
     private readonly NodeHandlers _handlers;
     private readonly LeaderTaskEntries? _leaderTasks;
+    private readonly KeyGate _keys;
 
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
@@ -52,7 +53,8 @@ internal sealed class Leadership
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         _leaderTasks?.OnElected();
-        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate);
+        _keys = new KeyGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
+        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate, _keys);
         Changes =
             new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector, machine.Features, handlers.Growth);
         node.Telemetry.Limits.Add(this, () =>
@@ -148,6 +150,7 @@ internal sealed class Leadership
         Decisions?.Continue();
         _leaderTasks?.Continue();
         Gate.Share();
+        _keys.Continue();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>

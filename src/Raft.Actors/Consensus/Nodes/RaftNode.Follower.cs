@@ -57,7 +57,7 @@ internal sealed partial class RaftNode
         _log.Idle.OnLeaderHeard(Term, Now);
         var verified = append.PreviousIndex + append.Entries.Count;
         Commit(LogIndex.Min(append.LeaderCommit, verified), waiting: []);
-        if (append.Entries.Count == 0) _machine.Reported = (append.MembersVersion, _state.Members.History.ChangedAt);
+        if (append.Entries.Count == 0) _machine.OnHeartbeat(append, _state.Members.History.ChangedAt);
         Acknowledge(append, verified);
     }
 

@@ -91,6 +91,7 @@ internal sealed class Replicator(
             HibernationEpoch = hibernation,
             Comparison = comparison,
             MembersVersion = entries.Count == 0 ? leader.MembersVersion : 0,
+            MembersKeepKeys = entries.Count == 0 && leader.MembersKeepKeys,
             Head = signed?.HeadOf(entries, previous),
             Journal = send.Stamp,
         };

@@ -11,7 +11,7 @@ namespace Raft.Actors.Proposals;
 /// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
 internal sealed class ProposalIntake(
     NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
-    LeadershipTransfer transfer, CommandRelay? decisions, VersionGate gate)
+    LeadershipTransfer transfer, CommandRelay? decisions, VersionGate gate, KeyGate keys)
 {
     public void OnPropose(Propose propose)
     {
@@ -53,7 +53,7 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new ReadOnly(proposal.RequestId, tooMany) { LacksSpace = true }, "no-space");
             else if (gate.Refusal(proposal) is { } tooNew)
                 Refuse(proposal, tooNew, "version");
-            else if (machine.IsLagging || !queue.TryEnqueue(gate.Accept(proposal), node.Sender))
+            else if (machine.IsLagging || !queue.TryEnqueue(gate.Accept(keys.Accept(proposal)), node.Sender))
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 

@@ -40,7 +40,7 @@ internal sealed class ProposalQueue
         _inheritedBytes = inheritedBytes;
         _sessionLimits = new SessionLimits(settings.SessionTimeout, settings.MaxSessions, settings.MaxSessionReplies)
         {
-            Retention = settings.IdempotencyRetention,
+            Retention = settings.Client.RequestTimeout,
             MaxResultBytes = settings.MaxSessionBytes,
         }.Encode();
         _saltedLimits = SessionOpening.Encode(salt, _sessionLimits);
@@ -71,6 +71,9 @@ internal sealed class ProposalQueue
         new(LimitNames.PendingBytes, _inheritedBytes + _unappliedBytes, _settings.MaxPendingBytes),
         new(LimitNames.PendingBytesOfProcess, _ofProcess.Bytes, _settings.MaxPendingBytesOfProcess),
     ];
+
+    /// <summary>Keys no longer need the limits of sessions.</summary>
+    public void OnKeysHaveLifetime() => _areLimitsInLog = true;
 
     /// <summary>Adds a proposal to the next batch.</summary>
     /// <returns>False if a limit is reached; the caller must refuse the proposal.</returns>
@@ -130,8 +133,8 @@ internal sealed class ProposalQueue
 
     /// <summary>
     /// Turns pending proposals into entries, as many as one append carries. Their clients wait from now on for the result. The
-    /// limits on idempotency keys are those in the log entry that opens a session; if no session was opened in this term before
-    /// the first key, the leader opens one, which no client uses.
+    /// limits on keys without a lifetime are those in the log entry that opens a session; if no session was opened in this term
+    /// before the first such key, the leader opens one, which no client uses.
     /// </summary>
     /// <param name="lastIndex">The log's last index.</param>
     /// <param name="now">The current time.</param>
@@ -159,7 +162,8 @@ internal sealed class ProposalQueue
             var opens = proposal.Kind == EntryKind.OpenSession;
             if (proposal.Origin is KeyedCommand && !_areLimitsInLog) OpenSession();
             _areLimitsInLog |= opens || proposal.Origin is KeyedCommand;
-            var entry = opens ? OpenSession() : Add(proposal.Kind, proposal.Command, proposal.Origin);
+            var origin = proposal.Origin is KeyedCommand keyed ? keyed.InEntry(proposal.Command.Span) : proposal.Origin;
+            var entry = opens ? OpenSession() : Add(proposal.Kind, proposal.Command, origin);
             var waiting = new WaitingClient(entry.Index, client, proposal.RequestId, proposal.Command.Length);
             _uncommitted.Enqueue(waiting with { Accepted = accepted });
             _leader.Telemetry.Appended(accepted, waiting.Index, _leader.Term);

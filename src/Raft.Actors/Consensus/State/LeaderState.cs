@@ -61,6 +61,9 @@ internal sealed class LeaderState
     /// <inheritdoc cref="AppendEntries.MembersVersion"/>
     public int MembersVersion { get; set; }
 
+    /// <inheritdoc cref="AppendEntries.MembersKeepKeys"/>
+    public bool MembersKeepKeys { get; set; }
+
     /// <summary>Timestamps the leader's entries.</summary>
     public LogClock Clock { get; init; } = new(TimeSpan.Zero, TimeSpan.Zero);
 

@@ -33,7 +33,7 @@ public sealed partial class RaftSettings
         Client = new ClientSettings(read);
         IsQuotaAutomatic = QuotaAttribute.IsAutomatic(read, "raft.max-state-bytes");
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);
-        IdempotencyRetention = IdempotencyRetention > Client.RequestTimeout ? IdempotencyRetention : Client.RequestTimeout;
+        if (IdempotencyKeyLifetime < Client.RequestTimeout) IdempotencyKeyLifetime = Client.RequestTimeout;
         Check(read.Bytes("akka.remote.dot-netty.tcp.maximum-frame-size", min: 1));
         CheckPlacement();
         Warnings = read.Warnings;
@@ -206,7 +206,7 @@ public sealed partial class RaftSettings
     [Flag("raft.transfer-at-shutdown")]
     public bool IsTransferAtShutdownOn { get; private init; }
 
-    /// <summary>How long the group remembers an unused session or idempotency key, in log time (dissertation §6.3).</summary>
+    /// <summary>How long the group remembers an unused session, in log time (dissertation §6.3).</summary>
     [Duration("raft.session-timeout")]
     public TimeSpan SessionTimeout { get; private init; }
 
@@ -231,13 +231,13 @@ public sealed partial class RaftSettings
     public int MaxEffectsInProgress { get; private init; }
 
     /// <summary>
-    /// Minimum time for which the group remembers an idempotency key, in log time; a value below the client's request timeout is
+    /// How long the group remembers an idempotency key and its answer, in log time; a value below the client's request timeout is
     /// raised to it.
     /// </summary>
-    [Duration("raft.idempotency-retention")]
-    public TimeSpan IdempotencyRetention { get; private init; }
+    [Duration("raft.idempotency-key-lifetime")]
+    public TimeSpan IdempotencyKeyLifetime { get; private init; }
 
-    /// <summary>Maximum number of sessions that the group remembers, and also of idempotency keys; at least 1.</summary>
+    /// <summary>Maximum number of sessions that the group remembers; at least 1.</summary>
     [Count("raft.max-sessions")]
     public int MaxSessions { get; private init; }
 
@@ -245,7 +245,7 @@ public sealed partial class RaftSettings
     [Count("raft.max-session-replies")]
     public int MaxSessionReplies { get; private init; }
 
-    /// <summary>Maximum number of bytes of the results that the group keeps for all sessions and keys; at least 1.</summary>
+    /// <summary>Maximum number of bytes of the results that the group keeps for all sessions; at least 1.</summary>
     [Bytes("raft.max-session-bytes")]
     public int MaxSessionBytes { get; private init; }
 

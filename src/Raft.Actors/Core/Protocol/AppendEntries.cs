@@ -43,6 +43,9 @@ internal sealed record AppendEntries(
 
     /// <summary>In a heartbeat: a later version of the state machine that all members can apply; 0 if none is known.</summary>
     public int MembersVersion { get; init; }
+
+    /// <summary>In a heartbeat: whether all members have <see cref="Features.KeyLifetime"/>, which is not in use yet.</summary>
+    public bool MembersKeepKeys { get; init; }
 }
 
 /// <summary>The follower's log equals the leader's up to <paramref name="MatchIndex"/>, durably.</summary>

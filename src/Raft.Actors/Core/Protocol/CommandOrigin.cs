@@ -47,7 +47,10 @@ internal sealed record KeyedCommand(IdempotencyKey Key) : CommandOrigin
     private const int Overhead = 16;
     private const int SuffixLength = 1 + Digest.Bytes;
 
-    /// <summary>In an entry that has a decision in the command's place: the SHA-256 of the command. Otherwise null.</summary>
+    /// <summary>
+    /// In an entry: what the key is tied to, if that is not the SHA-256 of the entry's command, because the key has an owner or
+    /// the entry has a decision in the command's place. Otherwise null.
+    /// </summary>
     public Digest? Decided { get; init; }
 
     /// <summary>
@@ -70,7 +73,7 @@ internal sealed record KeyedCommand(IdempotencyKey Key) : CommandOrigin
     public int StoredLength => Key.Value.Length + (Decided is null ? 0 : SuffixLength);
 
     /// <inheritdoc/>
-    internal override int EncodedBytes => StoredLength + Overhead;
+    internal override int EncodedBytes => StoredLength + (Key.Owner?.Length ?? 0) + Overhead;
 
     /// <summary>Reads the bytes of <see cref="Stored"/>.</summary>
     public static KeyedCommand Read(ReadOnlySpan<byte> stored) =>
@@ -81,9 +84,24 @@ internal sealed record KeyedCommand(IdempotencyKey Key) : CommandOrigin
             }
             : new(new IdempotencyKey(Encoding.Latin1.GetString(stored)));
 
-    /// <inheritdoc/>
+    /// <summary>Returns what the key is tied to: its command and its owner.</summary>
+    /// <param name="command">The SHA-256 of the command.</param>
+    public Digest DigestOf(Digest command) =>
+        Key.Owner is { } owner ? Digest.Of([0, .. Encoding.UTF8.GetBytes(owner), .. (Decided ?? command).ToBytes()])
+        : Decided ?? command;
+
+    /// <summary>Returns the origin as the entry of a command has it, which names no owner.</summary>
+    public KeyedCommand InEntry(ReadOnlySpan<byte> command) => Key.Owner is null
+        ? this
+        : new(new IdempotencyKey(Key.Value)) { Decided = DigestOf(Decided ?? Digest.Of(command)) };
+
+    /// <summary>A client's own keys are brief and random, so they are safe although their user is not identified.</summary>
     internal override string? Problem() =>
-        IdempotencyKey.IsValid(Key.Value) ? null : $"its idempotency key is not {IdempotencyKey.Rule}";
+        !IdempotencyKey.IsValid(Key.Value) ? $"its idempotency key is not {IdempotencyKey.Rule}"
+        : Key is { Owner: KeyOwner.Unidentified, OwnLifetime: null }
+            ? "its idempotency key would belong to a user who has neither an identifier nor a name. Give the user the claim "
+                + "ClaimTypes.NameIdentifier or 'sub'"
+        : null;
 }
 
 /// <summary>A client's session. Its number comes from the entry that opened it.</summary>

@@ -20,4 +20,7 @@ internal enum Features
 
     /// <summary>The entries that move actors to another group.</summary>
     Moves = 2,
+
+    /// <summary>The entry <see cref="EntryKind.KeyLifetime"/>.</summary>
+    KeyLifetime = 4,
 }

@@ -19,7 +19,6 @@ internal static class LimitNames
     public const string StateBytes = "state-bytes";
     public const string Leases = "leases";
     public const string KeysOfLease = "keys-of-lease";
-    public const string IdempotencyKeys = "idempotency-keys";
     public const string PendingProposals = "pending-proposals";
     public const string PendingBytes = "pending-bytes";
     public const string PendingBytesOfProcess = "pending-bytes-of-process";

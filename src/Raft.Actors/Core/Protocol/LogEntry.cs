@@ -45,6 +45,12 @@ public enum EntryKind
 
     /// <summary>The same for version 2 of a state machine, as releases with version 1 accept <see cref="Upgrade"/>.</summary>
     SecondUpgrade = 8,
+
+    /// <summary>
+    /// Sets how long idempotency keys last. From the first such entry on, their number has no limit. Releases before 0.6 reject
+    /// this kind.
+    /// </summary>
+    KeyLifetime = 9,
 }
 
 /// <summary>One entry of the replicated log (Raft §5.3). Index and term together identify it in the whole cluster.</summary>

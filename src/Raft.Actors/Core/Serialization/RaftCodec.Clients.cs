@@ -44,6 +44,7 @@ internal static partial class RaftCodec
                 break;
             case KeyedCommand origin:
                 proto.Key = origin.Key.Value;
+                if (origin.Key.Owner is { } owner) proto.KeyOwner = owner;
                 break;
         }
 
@@ -53,7 +54,7 @@ internal static partial class RaftCodec
     private static Proposal FromProto(ProposalMessage p) => new(p.RequestId, p.Payload.Memory)
     {
         Kind = p.OpensSession ? EntryKind.OpenSession : EntryKind.Command,
-        Origin = p.HasKey ? new KeyedCommand(new IdempotencyKey(p.Key))
+        Origin = p.HasKey ? new KeyedCommand(new IdempotencyKey(p.Key) { Owner = p.HasKeyOwner ? p.KeyOwner : null })
             : p.Session != 0 ? new SessionCommand(new SessionId(p.Session), p.Sequence, p.Acknowledged)
             : null,
         Trace = p.HasTraceParent ? new TraceParent(p.TraceParent) : null,

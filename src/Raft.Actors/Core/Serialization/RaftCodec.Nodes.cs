@@ -49,6 +49,7 @@ internal static partial class RaftCodec
         HasChangedMembers = m.HasChangedMembers,
         Comparison = ComparisonCodec.ToProto(m.Comparison),
         MembersVersion = m.MembersVersion,
+        MembersKeepKeys = m.MembersKeepKeys,
         HibernationEpoch = m.HibernationEpoch,
     };
 
@@ -68,6 +69,7 @@ internal static partial class RaftCodec
         HasChangedMembers = p.HasChangedMembers,
         Comparison = ComparisonCodec.FromProto(p.Comparison),
         MembersVersion = p.MembersVersion,
+        MembersKeepKeys = p.MembersKeepKeys,
         HibernationEpoch = p.HibernationEpoch,
     };
 
@@ -80,6 +82,7 @@ internal static partial class RaftCodec
         ReadsMembers = m.Features is not null,
         ReadsDecisions = m.Features?.Has(Features.Decisions) == true,
         ReadsMoves = m.Features?.Has(Features.Moves) == true,
+        ReadsKeyLifetime = m.Features?.Has(Features.KeyLifetime) == true,
         MachineVersion = m.Features?.Version ?? 0,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
         Report = ComparisonCodec.ToProto(m.Report),
@@ -89,7 +92,8 @@ internal static partial class RaftCodec
 
     private static AppendAccepted FromProto(AppendAcceptedRpc p, Sender s)
     {
-        var flags = (p.ReadsDecisions ? Features.Decisions : Features.None) | (p.ReadsMoves ? Features.Moves : Features.None);
+        var flags = (p.ReadsDecisions ? Features.Decisions : Features.None) | (p.ReadsMoves ? Features.Moves : Features.None)
+            | (p.ReadsKeyLifetime ? Features.KeyLifetime : Features.None);
         return new AppendAccepted(
             s.Cluster, s.From, s.Term, new LogIndex(p.MatchIndex), p.Round, (LeadershipPreference)p.Preference)
         {

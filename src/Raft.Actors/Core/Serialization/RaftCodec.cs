@@ -18,6 +18,9 @@ internal static partial class RaftCodec
     /// </summary>
     private const string Upgraded = "-needs-newer-release";
 
+    /// <summary>The same for <see cref="EntryKind.KeyLifetime"/>, as release 0.5 accepts <see cref="Upgraded"/>.</summary>
+    private const string UpgradedAgain = "-needs-release-0.6";
+
     private static readonly Format[] Formats =
     [
         Format.OfRpc<RequestVote, RequestVoteRpc>("RV", ToProto, RequestVoteRpc.Parser, FromProto, p => p.Rpc),
@@ -134,6 +137,7 @@ internal static partial class RaftCodec
 
     private static readonly FrozenDictionary<string, Format> ByManifest = Formats
         .Concat(Formats.Where(f => f.Manifest is "E3" or "EC" or "E9").Select(f => f with { Manifest = f.Manifest + Upgraded }))
+        .Concat(Formats.Where(f => f.Manifest is "E3" or "EC").Select(f => f with { Manifest = f.Manifest + UpgradedAgain }))
         .ToFrozenDictionary(f => f.Manifest);
 
     /// <summary>All types that have a format.</summary>
@@ -144,7 +148,7 @@ internal static partial class RaftCodec
         ByManifest.Values.Where(format => types.Contains(format.Type)).Select(format => format.Manifest);
 
     /// <exception cref="ArgumentException">The type has no wire format.</exception>
-    public static string Manifest(object message) => Find(message).Manifest + (HasUpgrade(message) ? Upgraded : "");
+    public static string Manifest(object message) => Find(message).Manifest + SuffixOf(message);
 
     /// <exception cref="ArgumentException">The type has no wire format.</exception>
     public static IMessage ToProto(object message) => Find(message).Encode(message);
@@ -164,16 +168,18 @@ internal static partial class RaftCodec
         }
     }
 
-    private static bool HasUpgrade(object message)
+    private static string SuffixOf(object message)
     {
-        if (message is SnapshotSaved saved) return saved.Store != 0;
+        if (message is SnapshotSaved saved) return saved.Store != 0 ? Upgraded : "";
         var entries = (message as EntriesAppended)?.Entries ?? (message as SnapshotEntriesSaved)?.Entries;
+        var suffix = "";
         for (var i = 0; i < entries?.Count; i++)
         {
-            if (entries[i].Kind == EntryKind.SecondUpgrade) return true;
+            if (entries[i].Kind == EntryKind.KeyLifetime) return UpgradedAgain;
+            if (entries[i].Kind == EntryKind.SecondUpgrade) suffix = Upgraded;
         }
 
-        return false;
+        return suffix;
     }
 
     private static Format Find(object message) =>

@@ -37,8 +37,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Appends a command that the caller may resend itself, even through another client or after a restart. All attempts with
-    /// the same key are one command, and get its result. The group remembers the newest <c>raft.max-sessions</c> keys for
-    /// <c>raft.session-timeout</c>, and each key for at least <c>raft.idempotency-retention</c>.
+    /// the same key are one command, and get its result. The group remembers a key for <c>raft.idempotency-key-lifetime</c>.
     /// </summary>
     /// <param name="command">The command's bytes, the same at each attempt; they must not change until the task ends.</param>
     /// <param name="key">The command's key.</param>
@@ -48,10 +47,10 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     /// No leader accepted the command within <c>raft.client.request-timeout</c>; this attempt will not be applied.
     /// </exception>
     /// <exception cref="NoSpaceException">The quota or the disks are full; this attempt was not applied.</exception>
-    /// <exception cref="OverloadedException">
-    /// The client has too many pending requests, or the group too many recent keys; this attempt was not applied.
+    /// <exception cref="OverloadedException">Too many requests are pending; this attempt was not applied.</exception>
+    /// <exception cref="RequestRefusedException">
+    /// The command is too large, or the key belongs to another command or caller.
     /// </exception>
-    /// <exception cref="RequestRefusedException">The command is too large, or the key belongs to another command.</exception>
     /// <exception cref="OutcomeUnknownException">The timeout expired; send the command again with the same key.</exception>
     /// <exception cref="ObjectDisposedException">The client or its ActorSystem was stopped; the command was not sent.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

@@ -82,7 +82,10 @@ public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
     /// <inheritdoc/>
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
-        SubmitAsync(new ClientRequest(RequestKind.Command, command) { Key = key }, AppliedOf, cancellationToken);
+        SubmitAsync(
+            new ClientRequest(RequestKind.Command, command) { Key = key.OwnedBy(KeyOwner.Of(KeyOwner.CurrentUser())) },
+            AppliedOf,
+            cancellationToken);
 
     /// <inheritdoc/>
     Task<Applied<ReadOnlyMemory<byte>>> IMetadataClient.ProposeAsync(

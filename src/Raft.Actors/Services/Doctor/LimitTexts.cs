@@ -20,8 +20,6 @@ internal static class LimitTexts
             + "Revoking a lease deletes its keys and takes its locks from their holder."),
         LimitNames.KeysOfLease => ("keys on one lease", "further keys of that lease",
             "raft lease list shows which one it is. Use several leases, or give each key a time to live."),
-        LimitNames.IdempotencyKeys => ("recent idempotency keys", "commands with a new idempotency key",
-            "Raise raft.max-sessions on one node at a time."),
         LimitNames.PendingProposals => ("pending commands", "commands", Slow),
         LimitNames.PendingBytes => ("of pending commands", "commands", Slow),
         LimitNames.PendingBytesOfProcess => ("of pending commands in all its groups", "commands", Slow),

@@ -47,7 +47,7 @@ internal sealed class DeduplicatingLeader(
     public int MaxCommandBytes => settings.MaxCommandBytes;
 
     /// <inheritdoc/>
-    public long MaxStateBytes => quota();
+    public long MaxStateBytes => quota() is > 0 and var max ? Math.Max(1, max - state.Sessions.KeyUse.Bytes) : 0;
 
     /// <inheritdoc/>
     public long MaxOutboxBytes => Math.Min(settings.MaxStateBytes, quota());
@@ -199,7 +199,7 @@ internal sealed class DeduplicatingLeader(
         if (command.Joined is null) return;
         foreach (var joined in command.Joined)
         {
-            if (reply is not null && joined.Hash == command.Hash) Answer(joined, reply);
+            if (reply is not null && joined.IsSameAs(command)) Answer(joined, reply);
             else _arrived.Enqueue(joined);
         }
     }

@@ -48,6 +48,10 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
     /// <inheritdoc/>
     public TraceParent? Trace => accepted.Proposal.Trace;
 
+    /// <summary>Whether an attempt with the same origin has the same bytes and the same caller.</summary>
+    public bool IsSameAs(PendingCommand other) =>
+        Hash == other.Hash && (Origin as KeyedCommand)?.Key.Owner == (other.Origin as KeyedCommand)?.Key.Owner;
+
     /// <inheritdoc/>
     public void Append(ReadOnlyMemory<byte> decision) => term.Append(
         this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Hash } : Origin, isDecision: true);

@@ -37,9 +37,7 @@ internal sealed class StateMachineActor(
     private readonly GroupState _state =
         new(machine, group, changes, guards, capabilities.Stored?.Tables) { Skipping = capabilities.Skipping };
     private readonly StateChecks _checks = new(capabilities, guards, partBytes, Context.Self, Context.GetLogger());
-    private readonly IScheduler _clock = Context.System.Scheduler;
     private LogIndex _lastApplied = LogIndex.Zero;
-    private TimeSpan _appliedAt;
     private SnapshotWriting? _writing;
     private StateRestoring? _restoring;
     private StoreCommitter? _committer;
@@ -91,12 +89,10 @@ internal sealed class StateMachineActor(
             Sessions = totals => _state.Summarize(totals, isRestoring: _restoring is not null),
             Ended = OnCommitEnded,
         };
-        telemetry.Limits.Add(this, () => [_state.Sessions.ReadLimit(idle: _clock.MonotonicClock - _appliedAt)]);
     }
 
     protected override void PostStop()
     {
-        telemetry.Limits.Remove(this);
         guards.Calls.Stop();
         _committer?.Stop();
         EndSnapshot();
@@ -138,7 +134,6 @@ internal sealed class StateMachineActor(
             throw new InvalidOperationException(
                 $"A client waits for index {waiting.Current.Index}, which is not among those applied up to {_lastApplied}.");
         telemetry.Applied(apply.CommittedAt);
-        _appliedAt = _clock.MonotonicClock;
         guards.Hashes.OnApplied(_lastApplied);
         if (apply.Entries is [.., var last]) _committer?.OnApplied(last.Point, capabilities.Sized?.StateBytes ?? 0);
 
@@ -162,6 +157,7 @@ internal sealed class StateMachineActor(
     private EntriesApplied Progress() => new(_lastApplied, capabilities.Sized?.StateBytes ?? 0, _state.HasTimers)
     {
         Version = capabilities.Versions?.Current() ?? 0,
+        Keys = _state.Sessions.KeyUse,
         IsFull = _isFull = _committer?.IsFull == true,
     };
 

@@ -112,7 +112,7 @@ internal sealed class GroupState
             ? JoinedCapture.Of(SnapshotFormat.RecordOf(head))
             : new JoinedCapture(
                 JoinedCapture.Of(SnapshotFormat.Opening(head)), _sessions.Capture(), _outbox.Capture(),
-                JoinedCapture.Of(SnapshotFormat.Closing(head)));
+                _sessions.CaptureBriefKeys(), JoinedCapture.Of(SnapshotFormat.Closing(head)));
     }
 
     /// <summary>Prepares a commit: the sessions and effects are rows afterwards.</summary>

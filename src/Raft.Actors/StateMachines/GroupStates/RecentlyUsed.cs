@@ -48,11 +48,7 @@ internal sealed class RecentlyUsed<TKey, TValue>(StateTables tables, UsedFormat<
     public int Count => _rowCount + _byKey.Count;
 
     /// <summary>When the least recently used value was used; null if there is none.</summary>
-    public TimeSpan? OldestUse => _rowCount > 0 ? FirstRow.Value.UsedAt : _objects.First?.Value.UsedAt;
-
-    /// <summary>When the values were used, the most recent use first.</summary>
-    public IEnumerable<TimeSpan> Uses => _objects.Reverse().Select(used => used.UsedAt)
-        .Concat(_rows.In(KeyRange.All with { IsDescending = true }).Select(row => format.Read(row.Value.Bytes).UsedAt));
+    private TimeSpan? OldestUse => _rowCount > 0 ? FirstRow.Value.UsedAt : _objects.First?.Value.UsedAt;
 
     private (string Key, Used<TKey, TValue> Value) FirstRow =>
         _firstRow ??= _rows.In(KeyRange.All).Select(row => (row.Key, format.Read(row.Value.Bytes))).First();
@@ -111,18 +107,15 @@ internal sealed class RecentlyUsed<TKey, TValue>(StateTables tables, UsedFormat<
     }
 
     /// <summary>Removes the values last used at this time or before.</summary>
-    public void RemoveUntil(TimeSpan time) => TrimTo(0, time);
+    public void RemoveUntil(TimeSpan time)
+    {
+        while (OldestUse <= time) RemoveOldest();
+    }
 
     /// <summary>Removes the least recently used values until at most <paramref name="max"/> are left.</summary>
-    public void TrimTo(int max) => TrimTo(max, TimeSpan.MaxValue);
-
-    /// <summary>
-    /// Removes the least recently used values, but only those last used by <paramref name="usedUntil"/>, until at most
-    /// <paramref name="max"/> are left.
-    /// </summary>
-    public void TrimTo(int max, TimeSpan usedUntil)
+    public void TrimTo(int max)
     {
-        while (Count > max && OldestUse <= usedUntil) RemoveOldest();
+        while (Count > max) RemoveOldest();
     }
 
     /// <summary>Turns the objects into rows, which a commit or a snapshot then finds.</summary>

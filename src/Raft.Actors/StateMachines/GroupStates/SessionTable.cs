@@ -20,17 +20,11 @@ internal sealed class SessionTable
         static used => SnapshotRecords.ToArray(SnapshotFormat.RowOf(used.Value.State(used.Key, used.UsedAt))),
         static row => Use(SnapshotFormat.SessionIn(row)));
 
-    private static readonly UsedFormat<IdempotencyKey, KeyedReply> KeyRows = new(
-        OwnTables.Keys,
-        static key => key.Value,
-        static used => SnapshotRecords.ToArray(SnapshotFormat.RowOf(used.Value.State(used.Key, used.UsedAt))),
-        static row => Use(SnapshotFormat.KeyIn(row)));
-
     private readonly Func<LogEntry, ReadOnlyMemory<byte>> _apply;
     private readonly RecentlyUsed<SessionId, Session> _sessions;
-    private readonly RecentlyUsed<IdempotencyKey, KeyedReply> _keys;
+    private readonly KeyTable _keys;
     private SessionLimits _limits = SessionLimits.Default;
-    private RetainedKeys _retained = new(TimeSpan.Zero);
+    private long _sessionBytes;
     private TimeSpan _now;
 
     /// <param name="apply">Makes the state machine apply a command.</param>
@@ -38,8 +32,8 @@ internal sealed class SessionTable
     public SessionTable(Func<LogEntry, ReadOnlyMemory<byte>> apply, StateTables? tables = null)
     {
         (_apply, tables) = (apply, tables ?? new StateTables());
-        _sessions = new(tables, SessionRows, session => ResultBytes -= session.Bytes);
-        _keys = new(tables, KeyRows, keyed => ResultBytes -= keyed.Reply.Bytes);
+        _sessions = new(tables, SessionRows, session => _sessionBytes -= session.Bytes);
+        _keys = new KeyTable(tables);
     }
 
     /// <summary>
@@ -58,21 +52,20 @@ internal sealed class SessionTable
     public int Sessions => _sessions.Count;
 
     /// <summary>The number of stored idempotency keys.</summary>
-    public int Keys => _keys.Count;
+    public long Keys => _keys.Count;
 
-    /// <summary>Size of all stored results in bytes.</summary>
-    public long ResultBytes { get; private set; }
+    /// <inheritdoc cref="Raft.Actors.Sessions.KeyUse"/>
+    public KeyUse KeyUse => _keys.UseAt(_now, _limits);
 
-    /// <summary>Returns how many keys can't be displaced yet. Any thread may ask.</summary>
-    /// <param name="idle">The time since the newest entry, which the log does not have yet.</param>
-    public LimitUse ReadLimit(TimeSpan idle) =>
-        new(LimitNames.IdempotencyKeys, Math.Min(Keys, _retained.CountAt(_now + idle)), _limits.MaxSessions);
+    /// <summary>Size of the stored results that may be dropped, in bytes. Keys with a lifetime keep theirs.</summary>
+    public long ResultBytes => _sessionBytes + (_limits.KeyLifetime is null ? _keys.ResultBytes : 0);
 
     /// <summary>Applies the next committed entry.</summary>
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
     public ClientReply? Apply(LogEntry entry)
     {
-        Expire(entry.Time);
+        Expire(entry);
+        if (entry.Kind == EntryKind.KeyLifetime) _limits = _limits.WithKeyLifetime(entry.Command.Span);
         var reply = entry.Kind switch
         {
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => Open(entry),
@@ -95,7 +88,7 @@ internal sealed class SessionTable
         var first = refused.Origin switch
         {
             SessionCommand origin when _sessions.TryGet(origin.Session, out var session) => session.ReplyTo(origin.Sequence),
-            KeyedCommand origin => ReplyTo(origin.Key, refused.Command),
+            KeyedCommand origin => _keys.ReplyTo(origin, refused.Command, _limits),
             _ => null,
         };
         return first is null ? refused.Refusal : first with { RequestId = refused.RequestId };
@@ -106,17 +99,16 @@ internal sealed class SessionTable
     /// <param name="command">Stands for the bytes of a command with a key.</param>
     public ClientReply? Foresee(CommandOrigin origin, Digest command)
     {
-        if (origin is not SessionCommand sent) return ReplyTo(((KeyedCommand)origin).Key, command);
+        if (origin is not SessionCommand sent) return _keys.ReplyTo((KeyedCommand)origin, command, _limits);
         if (!_sessions.TryGet(sent.Session, out var session)) return new SessionExpired(RequestId: 0);
         return session.ReplyTo(sent.Sequence) ?? (sent.Sequence <= session.Acknowledged ? NoLongerStored(sent) : null);
     }
 
     /// <summary>Whether a new key is likely to find room at this log time, after so many others.</summary>
-    public bool HasRoomForKey(int others, TimeSpan time) =>
-        _keys.Count + others < _limits.MaxSessions || _keys.OldestUse <= time - _limits.Retention;
+    public bool HasRoomForKey(int others, TimeSpan time) => _keys.HasRoom(others, time, _limits);
 
     /// <summary>Whether a key that was used by one log time may not have expired at another.</summary>
-    public bool KeepsKeysFrom(TimeSpan time, TimeSpan now) => _keys.OldestUse <= time && now - time < _limits.KeyTimeout;
+    public bool KeepsKeysFrom(TimeSpan time, TimeSpan now) => _keys.KeepsFrom(time, now, _limits);
 
     /// <summary>What a snapshot has of the table besides its rows.</summary>
     public SessionsState Head() => new(_now, _limits, [], []);
@@ -124,12 +116,15 @@ internal sealed class SessionTable
     /// <summary>Captures the rows for a snapshot.</summary>
     public IStateCapture Capture() => new JoinedCapture(_sessions.Capture(), _keys.Capture());
 
+    /// <summary>Captures the rows that follow the effects in a snapshot.</summary>
+    public IStateCapture CaptureBriefKeys() => _keys.CaptureBrief();
+
     /// <summary>Prepares a commit.</summary>
     public void Summarize(Totals totals)
     {
         _sessions.Summarize(totals);
         _keys.Summarize(totals);
-        totals["result bytes"] = ResultBytes;
+        totals["result bytes"] = _sessionBytes + _keys.ResultBytes;
     }
 
     /// <summary>Continues with the rows of a store.</summary>
@@ -137,8 +132,7 @@ internal sealed class SessionTable
     {
         _sessions.Resume(totals);
         _keys.Resume(totals);
-        ResultBytes = totals["result bytes"];
-        CountRetained();
+        _sessionBytes = totals["result bytes"] - _keys.ResultBytes;
     }
 
     /// <summary>Replaces the table's state by that of a snapshot.</summary>
@@ -151,14 +145,12 @@ internal sealed class SessionTable
         {
             _sessions.Clear();
             _keys.Clear();
-            ResultBytes = 0;
+            _sessionBytes = 0;
         }
 
         foreach (var session in state.Sessions) _sessions.Add(session.Id, new Session(session), session.UsedAt);
-        foreach (var key in state.Keys) _keys.Add(key.Key, KeyedReply.Of(key), key.UsedAt);
-        if (!state.HasMore) CountRetained();
-        ResultBytes += state.Sessions.Sum(session => session.Replies.Sum(reply => (long)reply.Value.Bytes))
-            + state.Keys.Sum(key => (long)key.Reply.Bytes);
+        foreach (var key in state.Keys) _keys.Add(key);
+        _sessionBytes += state.Sessions.Sum(session => session.Replies.Sum(reply => (long)reply.Value.Bytes));
     }
 
     /// <summary>
@@ -174,30 +166,19 @@ internal sealed class SessionTable
         {
             var before = session.Bytes;
             session.DropResults(ResultBytes - target);
-            ResultBytes -= before - session.Bytes;
+            _sessionBytes -= before - session.Bytes;
             return before > 0;
         });
-        _keys.Change(() => ResultBytes > target, keyed =>
-        {
-            var before = keyed.Reply;
-            (ResultBytes, keyed.Reply) = (ResultBytes - before.Bytes, before.Dropped());
-            return !before.IsDropped;
-        });
+        if (_limits.KeyLifetime is null) _keys.DropResults(target - _sessionBytes);
     }
 
     /// <summary>Drops the sessions and keys that were unused for their timeout, in log time.</summary>
-    private void Expire(TimeSpan time)
+    private void Expire(LogEntry entry)
     {
-        if (time > _now) _now = time;
+        if (entry.Time > _now) _now = entry.Time;
         _sessions.RemoveUntil(_now - _limits.Timeout);
-        _keys.RemoveUntil(_now - _limits.KeyTimeout);
+        _keys.Expire(entry.Kind, _now, _limits);
     }
-
-    /// <summary>
-    /// A key that was first used at this time or before may be displaced by a new one. The client of a younger key may still send
-    /// its command again, which would then be applied twice.
-    /// </summary>
-    private TimeSpan OldEnough => _now - _limits.Retention;
 
     /// <summary>
     /// The number of a session without a salt can be that of an open session with one. Then the client opens another session.
@@ -205,25 +186,16 @@ internal sealed class SessionTable
     private ClientReply Open(LogEntry entry)
     {
         var (id, limits) = SessionOpening.Of(entry);
-        _limits = limits ?? _limits;
-        if (_retained.Retention != _limits.Retention) CountRetained();
-        Expire(entry.Time);
+        if (limits is not null) _limits = limits with { KeyLifetime = _limits.KeyLifetime };
+        Expire(entry);
         var isTaken = _sessions.TryGet(id, out _);
         if (!isTaken) _sessions.Add(id, new Session(), _now);
         _sessions.TrimTo(_limits.MaxSessions);
-        _keys.TrimTo(_limits.MaxSessions, OldEnough);
+        _keys.TrimTo(_limits.MaxSessions, _now, _limits);
         return isTaken ? new SessionExpired(RequestId: 0) : new SessionOpened(RequestId: 0, id);
     }
 
-    private void CountRetained()
-    {
-        _retained = new RetainedKeys(_limits.Retention);
-        foreach (var usedAt in _keys.Uses.TakeWhile(usedAt => usedAt >= OldEnough)) _retained.Add(usedAt);
-    }
-
     private static Used<SessionId, Session> Use(SessionState state) => new(state.Id, new Session(state), state.UsedAt);
-
-    private static Used<IdempotencyKey, KeyedReply> Use(KeyState state) => new(state.Key, KeyedReply.Of(state), state.UsedAt);
 
     private static RequestRefused NoLongerStored(SessionCommand origin) => new(
         RequestId: 0,
@@ -242,50 +214,26 @@ internal sealed class SessionTable
         if (!_sessions.TryUse(origin.Session, _now, out var session)) return new SessionExpired(RequestId: 0);
         var before = session.Bytes;
         session.Acknowledge(origin.Acknowledged);
-        ResultBytes -= before - session.Bytes;
+        _sessionBytes -= before - session.Bytes;
         if (session.ReplyTo(origin.Sequence) is { } first) return first;
         if (origin.Sequence <= session.Acknowledged) return NoLongerStored(origin);
         if (session.Replies >= _limits.MaxReplies) return new Overloaded(RequestId: 0);
 
         if (ApplyOnce(entry) is not { } reply) return Again;
         session.Keep(origin.Sequence, reply);
-        ResultBytes += reply.Bytes;
+        _sessionBytes += reply.Bytes;
         return reply.Reply;
     }
 
     private ClientReply Apply(LogEntry entry, KeyedCommand keyed)
     {
-        var key = keyed.Key;
-        var hash = keyed.Decided ?? Digest.Of(entry.Command.Span);
-        if (ReplyTo(key, hash) is { } first) return first;
-
-        _keys.TrimTo(_limits.MaxSessions - 1, OldEnough);
-        if (_keys.Count >= _limits.MaxSessions) return new Overloaded(RequestId: 0);
+        var (key, command) = (keyed.Key, Digest.Of(entry.Command.Span));
+        if (_keys.ReplyTo(keyed, command, _limits) is { } first) return first;
+        if (!_keys.TrimTo(_limits.MaxSessions - 1, _now, _limits)) return new Overloaded(RequestId: 0);
 
         if (ApplyOnce(entry) is not { } reply) return Again;
-        _keys.Add(key, new KeyedReply(hash) { Reply = reply }, _now);
-        _retained.Add(_now);
-        ResultBytes += reply.Bytes;
+        var isBrief = _limits.KeyLifetime is not null && key.OwnLifetime is not null;
+        _keys.Add(new KeyState(key, _now, keyed.DigestOf(command), reply) { IsBrief = isBrief });
         return reply.Reply;
-    }
-
-    private ClientReply? ReplyTo(IdempotencyKey key, Digest command) =>
-        !_keys.TryGet(key, out var first) ? null
-        : first.Command == command ? first.Reply.Reply
-        : new RequestRefused(
-            RequestId: 0,
-            $"The idempotency key '{key}' was used for another command, or for this one in another form; "
-            + "use a new key only for a new request.")
-        { Code = RefusalCodes.KeyIsUsed };
-
-    private sealed class KeyedReply(Digest command)
-    {
-        public Digest Command { get; } = command;
-
-        public StoredReply Reply { get; set; }
-
-        public static KeyedReply Of(KeyState state) => new(state.Command) { Reply = state.Reply };
-
-        public KeyState State(IdempotencyKey key, TimeSpan usedAt) => new(key, usedAt, Command, Reply);
     }
 }

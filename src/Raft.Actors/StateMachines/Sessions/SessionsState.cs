@@ -49,6 +49,10 @@ internal sealed record SessionState(
 /// <summary>An idempotency key.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="UsedAt">The log time of its use.</param>
-/// <param name="Command">The hash of the command that used it.</param>
+/// <param name="Command">The hash of the command that used it, and of its owner if it has one.</param>
 /// <param name="Reply">The reply to that command.</param>
-internal sealed record KeyState(IdempotencyKey Key, TimeSpan UsedAt, Digest Command, StoredReply Reply);
+internal sealed record KeyState(IdempotencyKey Key, TimeSpan UsedAt, Digest Command, StoredReply Reply)
+{
+    /// <summary>Whether it lasts for its <see cref="IdempotencyKey.OwnLifetime"/>.</summary>
+    public bool IsBrief { get; init; }
+}

@@ -29,7 +29,7 @@ internal static class CommitRows
     public static IReadOnlyList<StoreScan> Snapshot { get; } =
     [
         new(OpeningKey, KeyOfPart(0)) { IsBulk = true },
-        new([OwnTables.Sessions], [OwnTables.Effects + 1]) { IsBulk = true },
+        new([OwnTables.Sessions], [OwnTables.BriefKeys + 1]) { IsBulk = true },
         new(KeyOfPart(0), [StateTables.FirstIndex]) { IsBulk = true },
     ];
 

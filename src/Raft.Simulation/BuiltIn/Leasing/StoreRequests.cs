@@ -21,7 +21,7 @@ internal sealed class StoreRequests
     /// <summary>The further keys that get times to live. They are written rarely enough to expire.</summary>
     private const int ExpiringKeys = 6;
 
-    /// <summary>Every n-th transaction has an idempotency key instead of using the client's session.</summary>
+    /// <summary>Every n-th transaction has a brief idempotency key instead of using the client's session.</summary>
     private const int TransactionsForEachKey = 3;
 
     private readonly List<long> _leases = [];
@@ -106,7 +106,7 @@ internal sealed class StoreRequests
         var command = new Command { Txn = TransactionCodec.ToProto(transaction) };
         return Command(command, new StoreCall.Transact(transaction, KeyValueDescription.Of(command.ToByteArray()))) with
         {
-            Key = _values % TransactionsForEachKey == 0 ? new IdempotencyKey($"transaction {_values}") : null,
+            Key = _values % TransactionsForEachKey == 0 ? new($"transaction {_values};raft-ttl=3600") { Owner = "ann" } : null,
         };
     }
 

@@ -141,26 +141,33 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
         Continue();
     });
 
-    /// <summary>A command with a key is sent again later, from any process, unless the run forgets keys early.</summary>
+    /// <summary>
+    /// A command with a key is sent again later, from any process, unless the run forgets keys early. Once it has succeeded,
+    /// another user tries its key, too.
+    /// </summary>
     private Task CallAsync(HostProcess process)
     {
         if (_repetitions.Count > 0 && _random.Chance(Keyed)) return _repetitions[_random.Next(_repetitions.Count)](process);
         var next = NextCall(_random);
         var call = CallOf(next);
-        if (Press.Has(next)) return TryAsync(process, call);
+        if (Press.Has(next)) return TryAsync(process, call, key: null);
         if (next.Message is not INumbered command) return ReadAsync(process, call);
         Audit.OnInvoked(command);
-        var keepsKeys = Group.Settings is { SessionTimeout.TotalMinutes: > 10, MaxSessions: > 1000 };
+        var keepsKeys = Group.Settings is
+        {
+            IdempotencyKeyLifetime.TotalMinutes: > 10, SessionTimeout.TotalMinutes: > 10, MaxSessions: > 1000,
+        };
         if (!keepsKeys || command is Shred || !_random.Chance(Keyed)) return SendAsync(process, call, command, key: null);
-        _repetitions.Add(from => SendAsync(from, call.Clone(), command, new IdempotencyKey($"k{command.Number}")));
+        var key = new IdempotencyKey($"k{command.Number}") { Owner = "ann" };
+        _repetitions.Add(from => SendAsync(from, call.Clone(), command, key));
         return _repetitions[^1](process);
     }
 
-    private async Task TryAsync(HostProcess process, Call call)
+    private async Task TryAsync(HostProcess process, Call call, IdempotencyKey? key)
     {
         try
         {
-            await ClientOf(process).CallAsync(call, key: null, consistency: null, default).ConfigureAwait(false);
+            await ClientOf(process).CallAsync(call, key, consistency: null, default).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RaftClientException or ActorFailedException or ActorRefusedException)
         {
@@ -174,6 +181,7 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
         {
             var result = await ClientOf(process).CallAsync(call, key, consistency: null, default).ConfigureAwait(false);
             if (command is not Shred) Audit.OnSucceeded(command, StampOf(result));
+            if (key is { } used) await TryAsync(process, call.Clone(), used.OwnedBy("bob")).ConfigureAwait(false);
         }
         catch (Exception e) when (e is ActorRefusedException or ActorFailedException)
         {

@@ -4,14 +4,19 @@ namespace Raft.Simulation.Checks.Sessions;
 
 /// <summary>
 /// A command is applied once, however often it arrives: no state machine applies it at another index, and every client that
-/// sends it gets that index. The same holds for an idempotency key while the group remembers it.
+/// sends it gets that index. The same holds for an idempotency key during its lifetime, and only one caller gets its answer.
 /// </summary>
 internal sealed class AppliedOnce() : Check("applied once", "Raft §8, dissertation §6.3, hazard 20")
 {
     private readonly Dictionary<object, SortedList<long, Application>> _applied = [];
     private readonly SortedSet<long> _keyed = [];
     private readonly HashSet<LogIndex> _void = [];
+    private readonly Dictionary<LogIndex, string?> _owners = [];
     private readonly CommandNames _names = new();
+    private LogIndex _read;
+
+    /// <summary>The first entry that gives keys a lifetime, if one of those that were read does.</summary>
+    private long _lifetimeAt = long.MaxValue;
 
     /// <inheritdoc/>
     public override void OnProposalsDelivered(
@@ -25,6 +30,11 @@ internal sealed class AppliedOnce() : Check("applied once", "Raft §8, dissertat
     public override void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
+        while (_lifetimeAt == long.MaxValue && _read < index && node.Log.TermAt(_read.Next()) is not null)
+        {
+            if (node.Log[_read = _read.Next()].Kind == EntryKind.KeyLifetime) _lifetimeAt = _read.Value;
+        }
+
         if (_void.Contains(index) || node.Log.TermAt(index) is null) return;
         if (CommandNames.NameOf(node.Log[index].Origin) is not { } name) return;
         Examine();
@@ -32,7 +42,7 @@ internal sealed class AppliedOnce() : Check("applied once", "Raft §8, dissertat
         if (known.ContainsKey(index.Value)) return;
 
         var now = new Application(node.Id, node.Log[index].Time);
-        var others = known.Where(other => !(name is IdempotencyKey && IsForgotten(cluster, other, (index.Value, now))));
+        var others = known.Where(other => !(name is IdempotencyKey key && IsForgotten(cluster, key, other, (index.Value, now))));
         foreach (var (other, first) in others)
             throw Violated($"{first.Node} applied command {name} at index {other}", $"{node} applied it at index {index}");
         known.Add(index.Value, now);
@@ -48,19 +58,23 @@ internal sealed class AppliedOnce() : Check("applied once", "Raft §8, dissertat
             throw Violated(
                 $"{node} told {client} that command {name} was applied at index {applied.Index}",
                 known is null ? "no node has applied it" : $"{known.Values[0].Node} applied it at index {known.Keys[0]}");
+        if (name is IdempotencyKey key && !_owners.TryAdd(applied.Index, key.Owner) && _owners[applied.Index] != key.Owner)
+            throw Violated($"a caller has got the answer to key '{key}'", $"{node} gave it to another caller at {client}");
     }
 
     /// <summary>
-    /// Whether the group may have forgotten the key between the two attempts, because it was too old, or because it had passed
-    /// its guaranteed retention and there were too many other keys.
+    /// Whether the group may have forgotten the key between the two attempts, because it was too old. A key from before the
+    /// lifetime may also have been displaced by others, once its client had given up.
     /// </summary>
-    private bool IsForgotten(ClusterView cluster, KeyValuePair<long, Application> first, (long Index, Application At) second)
+    private bool IsForgotten(
+        ClusterView cluster, IdempotencyKey key, KeyValuePair<long, Application> first, (long Index, Application At) second)
     {
         var (from, to) = (Math.Min(first.Key, second.Index), Math.Max(first.Key, second.Index));
+        var (age, settings) = ((first.Value.Time - second.At.Time).Duration(), cluster.Settings);
+        if (from > _lifetimeAt) return age >= (key.OwnLifetime ?? settings.IdempotencyKeyLifetime);
         var between = _keyed.Count(index => index > from && index < to);
-        var age = (first.Value.Time - second.At.Time).Duration();
-        var retention = cluster.Settings.IdempotencyRetention;
-        return age >= retention && (age >= cluster.Settings.SessionTimeout || between >= cluster.Settings.MaxSessions);
+        return age >= settings.IdempotencyKeyLifetime
+            || (age >= settings.Client.RequestTimeout && (age >= settings.SessionTimeout || between >= settings.MaxSessions));
     }
 
     private readonly record struct Application(NodeId Node, TimeSpan Time);

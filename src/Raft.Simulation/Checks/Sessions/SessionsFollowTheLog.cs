@@ -1,3 +1,4 @@
+using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 
@@ -68,6 +69,7 @@ internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", 
         private readonly Dictionary<SessionId, Session> _sessions = [];
         private readonly Dictionary<IdempotencyKey, TimeSpan> _keys = [];
         private readonly Queue<IdempotencyKey> _oldestKeys = new();
+        private readonly Dictionary<IdempotencyKey, TimeSpan> _briefUntil = [];
         private SessionLimits _limits = SessionLimits.Default;
         private TimeSpan _now;
 
@@ -75,7 +77,8 @@ internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", 
         public string? Take(LogEntry entry, bool isVoid)
         {
             if (entry.Time > _now) _now = entry.Time;
-            Forget();
+            Forget(entry);
+            if (entry.Kind == EntryKind.KeyLifetime) _limits = _limits.WithKeyLifetime(entry.Command.Span);
             if (entry.Kind is EntryKind.OpenSession or EntryKind.OpenSaltedSession) Open(entry);
             return entry.Origin switch
             {
@@ -88,9 +91,9 @@ internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", 
         private void Open(LogEntry entry)
         {
             var (id, limits) = SessionOpening.Of(entry);
-            _limits = limits ?? _limits;
+            if (limits is not null) _limits = limits with { KeyLifetime = _limits.KeyLifetime };
             _sessions.TryAdd(id, new Session { UsedAt = _now, UsedLast = entry.Index });
-            Forget();
+            Forget(entry);
         }
 
         private string? Apply(LogIndex index, SessionCommand command, bool isVoid)
@@ -108,17 +111,16 @@ internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", 
 
         private string? Apply(IdempotencyKey key, bool isVoid)
         {
-            if (_keys.ContainsKey(key)) return $"key '{key}' came before";
-            ForgetKeys(_limits.MaxSessions - 1);
-            if (_keys.Count >= _limits.MaxSessions)
+            if (_keys.ContainsKey(key) || _briefUntil.ContainsKey(key)) return $"key '{key}' came before";
+            if (_limits.KeyLifetime is null && !DisplaceKeys(_limits.MaxSessions - 1))
                 return $"{_keys.Count} keys are there, and the oldest is {_now - _keys[_oldestKeys.Peek()]} old";
             if (isVoid) return null;
-            _keys.Add(key, _now);
-            _oldestKeys.Enqueue(key);
+            if (_limits.KeyLifetime is not null && key.OwnLifetime is { } own) _briefUntil.Add(key, _now + own);
+            else if (_keys.TryAdd(key, _now)) _oldestKeys.Enqueue(key);
             return null;
         }
 
-        private void Forget()
+        private void Forget(LogEntry entry)
         {
             foreach (var (id, session) in _sessions)
             {
@@ -126,14 +128,27 @@ internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", 
             }
 
             while (_sessions.Count > _limits.MaxSessions) _sessions.Remove(_sessions.MinBy(s => s.Value.UsedLast).Key);
-            ForgetKeys(_limits.MaxSessions);
+            var most = entry.Kind == EntryKind.NoOp ? KeyTable.RemovedByNoOp : KeyTable.RemovedByEntry;
+            if (_limits.KeyLifetime is { } lifetime) ExpireKeys(lifetime, most);
+            else DisplaceKeys(_limits.MaxSessions);
         }
 
-        private void ForgetKeys(int max)
+        private void ExpireKeys(TimeSpan lifetime, int most)
+        {
+            for (var i = 0; i < most && _oldestKeys.TryPeek(out var oldest) && _keys[oldest] + lifetime <= _now; i++)
+                _keys.Remove(_oldestKeys.Dequeue());
+            var expired = _briefUntil.Where(key => key.Value <= _now)
+                .OrderBy(key => key.Value).ThenBy(key => key.Key.Value, StringComparer.Ordinal);
+            foreach (var (key, _) in expired.Take(most).ToArray()) _briefUntil.Remove(key);
+        }
+
+        /// <returns>Whether at most so many are left.</returns>
+        private bool DisplaceKeys(int max)
         {
             while (_oldestKeys.TryPeek(out var oldest) && _keys[oldest] + _limits.Retention <= _now
                 && (_keys.Count > max || _keys[oldest] + _limits.Timeout <= _now))
                 _keys.Remove(_oldestKeys.Dequeue());
+            return _keys.Count <= max;
         }
 
         private sealed class Session

@@ -111,22 +111,31 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
     [Theory]
     [InlineData(1)]
     [InlineData(255)]
-    public async Task Only_tokens_with_the_same_prefixes_share_their_idempotency_keys(int length)
+    public async Task An_idempotency_key_belongs_to_its_token_and_other_prefixes_have_keys_of_their_own(int length)
     {
-        async Task<long> PutAsync(string token, string key)
+        async Task<HttpResponseMessage> SendAsync(string token, string key)
         {
             using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/kv/{key}");
             request.Headers.Authorization = new("Bearer", token);
             request.Headers.Add("Idempotency-Key", new string('k', length));
-            return (await TestNode.JsonOf(await _node.Node.Http.SendAsync(request))).GetProperty("index").GetInt64();
+            return await _node.Node.Http.SendAsync(request);
         }
 
-        var successor = await _node.CreateLimitedAsync($"successor{length}", "write", "é", "shop/");
+        async Task<long> PutAsync(string token, string key) =>
+            (await TestNode.JsonOf(await SendAsync(token, key))).GetProperty("index").GetInt64();
+
+        var samePrefixes = await _node.CreateLimitedAsync($"successor{length}", "write", "é", "shop/");
         long[] first =
             [await PutAsync(_node.Root, "shop/i"), await PutAsync(_shop, "shop/i"), await PutAsync(tenants.Bank, "bank/i")];
 
         Assert.Distinct(first);
-        Assert.Equal(first[1], await PutAsync(successor, "shop/i"));
+        foreach (var other in new[] { samePrefixes, await _node.CreateAsync($"unlimited{length}", "write") })
+        {
+            var refusal = await Problems.DetailOf(await SendAsync(other, "shop/i"), 400);
+            Assert.Contains("by another caller", refusal, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(first[1], await PutAsync(_shop, "shop/i"));
     }
 
     [Theory]

@@ -31,6 +31,6 @@ internal static class WholeSnapshot
     public static IStateCapture CaptureOf(SessionTable sessions) => sessions.Sessions + sessions.Keys == 0
         ? JoinedCapture.Of(SnapshotFormat.RecordOf(sessions.Head()))
         : new JoinedCapture(
-            JoinedCapture.Of(SnapshotFormat.Opening(sessions.Head())), sessions.Capture(),
+            JoinedCapture.Of(SnapshotFormat.Opening(sessions.Head())), sessions.Capture(), sessions.CaptureBriefKeys(),
             JoinedCapture.Of(SnapshotFormat.Closing(sessions.Head())));
 }

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Simulation;
 
@@ -52,6 +53,44 @@ public sealed class RequestContextTests
         }
 
         Assert.Equal(["keyed: first  "], await once.Notes());
+    });
+
+    [Fact]
+    public void A_key_belongs_to_its_first_user_whatever_roles_that_user_has_later() => Host().Test(async test =>
+    {
+        var once = test.Actors.Get<IWitness>("a").WithIdempotencyKey(new IdempotencyKey("k"));
+        RequestContext.User = UserOf("ann");
+        await once.Note("keyed");
+
+        foreach (var other in new[] { UserOf("bob"), null })
+        {
+            RequestContext.User = other;
+            var refusal = await Assert.ThrowsAsync<RequestRefusedException>(() => once.Note("keyed"));
+            Assert.Contains("by another caller", refusal.Message, StringComparison.Ordinal);
+        }
+
+        RequestContext.User = UserOf("ann", "admin");
+        await once.Note("keyed");
+        Assert.Equal(["keyed:   ann"], await once.Notes());
+    });
+
+    [Fact]
+    public void The_identifier_tells_users_apart_and_one_with_neither_that_nor_a_name_is_refused() => Host().Test(async test =>
+    {
+        var once = test.Actors.Get<IWitness>("a").WithIdempotencyKey(new IdempotencyKey("k"));
+        Task NoteAs(string id, string name)
+        {
+            RequestContext.User = new(new ClaimsIdentity([new("sub", id), new(ClaimTypes.Name, name)], "test"));
+            return once.Note("keyed");
+        }
+
+        var refusal = await Assert.ThrowsAsync<RequestRefusedException>(() => NoteAs("", ""));
+        await NoteAs("1", "Ann Lee");
+        await NoteAs("1", "Ann Roy");
+        await Assert.ThrowsAsync<RequestRefusedException>(() => NoteAs("2", "Ann Lee"));
+
+        Assert.Contains("neither an identifier nor a name", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["keyed:   Ann Lee"], await once.Notes());
     });
 
     [Fact]

@@ -102,9 +102,10 @@ internal sealed class ScopedClient(IRaftClient client, KeyScope scope) : IRaftCl
     private IdempotencyKey Own(IdempotencyKey key)
     {
         var id = scope.Id.ToString("x16", CultureInfo.InvariantCulture);
-        return new(id.Length + key.Value.Length < IdempotencyKey.MaxLength
+        var value = id.Length + key.Value.Length < IdempotencyKey.MaxLength
             ? $"{id}:{key}"
-            : $"{id}#{Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(key.Value)))}");
+            : $"{id}#{Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(key.Value)))}";
+        return key with { Value = value };
     }
 }
 

@@ -93,6 +93,29 @@ public sealed class AppliedOnceTests
         Assert.Equal(3, _run.Examined);
     }
 
+    [Fact]
+    public void A_key_with_a_lifetime_at_two_indexes_contradicts_it_although_a_session_would_have_expired()
+    {
+        var late = Entry(3, Keyed) with { Time = _run.Cluster.Settings.SessionTimeout };
+        _run.Hold(1, Entry(1, origin: null) with { Kind = EntryKind.KeyLifetime }, Entry(2, Keyed), late);
+        _run.Apply(1, index: 2);
+        _run.Contradicts("n1 applied command key at index 2", "n1 applied it at index 3", () => _run.Apply(1, index: 3));
+    }
+
+    [Fact]
+    public void The_answer_to_a_key_for_a_second_caller_contradicts_it()
+    {
+        Hold(Keyed);
+        _run.Apply(1, index: 1);
+        _run.Propose(1, "c1", id: 7, new KeyedCommand(Keyed.Key.OwnedBy("ann")));
+        _run.Propose(1, "c2", id: 8, new KeyedCommand(Keyed.Key.OwnedBy("bob")));
+        _run.Acknowledge(1, "c1", id: 7, index: 1, term: 1);
+        _run.Contradicts(
+            "a caller has got the answer to key 'key'",
+            "n1 gave it to another caller at c2",
+            () => _run.Acknowledge(1, "c2", id: 8, index: 1, term: 1));
+    }
+
     private void Hold(params CommandOrigin?[] origins)
     {
         var entries = origins.Select((origin, i) => Entry(i + 1, origin)).ToArray();

@@ -123,12 +123,12 @@ public sealed class DecisionTests : DecidingScenario
         Leader(members: 1);
         var origin = FirstOfSession();
         Client.ExpectsApplied(Client.Proposes("a", origin), "3:A");
-        Client.ExpectsApplied(Client.Proposes("b", Key), "4:B");
+        Client.ExpectsApplied(Client.Proposes("b", Key), "5:B");
         CrashAndRestart();
         WinElection(members: 1);
 
         Client.ExpectsApplied(Client.Proposes("a", origin, isRepeated: true), "3:A");
-        Client.ExpectsApplied(Client.Proposes("b", Key), "4:B");
+        Client.ExpectsApplied(Client.Proposes("b", Key), "5:B");
         Assert.Equal(Client.Proposes("B", Key), Client.Expects<RequestRefused>().RequestId);
         Assert.Equal(["begin after 2"], Calls);
     }
@@ -150,8 +150,8 @@ public sealed class DecisionTests : DecidingScenario
         Assert.Equal(Client.Proposes(DecidingMachine.Unfit, origin), Client.Expects<NotLeader>().RequestId);
         Assert.Equal(Client.Proposes(DecidingMachine.Unfit, Key), Client.Expects<NotLeader>().RequestId);
 
-        Client.ExpectsApplied(Client.Proposes("a", origin), "5:A");
-        Client.ExpectsApplied(Client.Proposes("b", Key), "6:B");
+        Client.ExpectsApplied(Client.Proposes("a", origin), "6:A");
+        Client.ExpectsApplied(Client.Proposes("b", Key), "7:B");
     }
 
     [Fact]
@@ -171,13 +171,31 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
-    public void A_command_whose_key_finds_no_room_is_not_decided()
+    public void A_command_whose_key_finds_no_room_during_an_upgrade_is_not_decided()
     {
-        Leader(members: 1, settings: "raft.max-sessions = 1");
-        Client.ExpectsApplied(Client.Proposes("a", Key), "3:A");
+        var term = EstablishedLeader(settings: "raft.max-sessions = 1");
+        var first = Client.Proposes("a", Key);
+        Idle();
+        N2.Accepts(term, match: 3);
+        Client.ExpectsApplied(first, "3:A");
 
         Assert.Equal(Client.Proposes("b", new KeyedCommand(new IdempotencyKey("other"))), Client.Expects<Overloaded>().RequestId);
         Assert.Equal([Begin, "a"], Calls);
+    }
+
+    [Fact]
+    public void Another_caller_with_the_same_key_does_not_share_the_refusal_of_the_attempt_that_is_pending()
+    {
+        Leader(members: 1);
+        var first = Client.Proposes("slow", new KeyedCommand(Key.Key.OwnedBy("ann")));
+        Client.Proposes("slow", new KeyedCommand(Key.Key.OwnedBy("bob")));
+        Idle();
+
+        OnTurn(() => Decider.Commands[0].Refuse("This is for Ann."));
+
+        Assert.Equal(first, Client.Expects<RequestRefused>().RequestId);
+        Client.ExpectsNothing();
+        Assert.Equal([Begin, "slow", "slow"], Calls);
     }
 
     [Fact]

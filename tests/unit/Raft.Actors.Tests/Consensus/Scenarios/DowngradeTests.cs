@@ -12,6 +12,7 @@ public sealed class DowngradeTests : RaftScenario
     [Theory]
     [InlineData(EntryKind.Upgrade, "")]
     [InlineData(EntryKind.SecondUpgrade, "-needs-newer-release")]
+    [InlineData(EntryKind.KeyLifetime, "-needs-release-0.6")]
     public void Only_events_that_the_last_release_would_misread_have_a_manifest_that_it_rejects(EntryKind kind, string suffix)
     {
         var entries = EndingWith(kind);

@@ -86,25 +86,22 @@ public sealed class SessionTests : RaftScenario
     }
 
     [Fact]
-    public void The_leaders_limits_hold_for_keys_although_no_client_opened_a_session()
+    public void The_leaders_lifetime_enters_the_log_before_the_first_key_and_no_session_is_opened()
     {
         EstablishedLeader(members: 1, settings: "raft.max-sessions = 1");
-        Client.Proposes("a", new KeyedCommand(new IdempotencyKey("a")));
-        Client.Expects<CommandApplied>();
-        Client.Proposes("b", new KeyedCommand(new IdempotencyKey("b")));
-        Client.Expects<Overloaded>();
-        Assert.Equal(
-            [EntryKind.NoOp, EntryKind.OpenSaltedSession, EntryKind.Command, EntryKind.Command],
-            Log.TakeLast(4).Select(e => e.Kind));
+        Client.ExpectsApplied(Client.Proposes("a", new KeyedCommand(new IdempotencyKey("a"))), "3:a");
+        Client.ExpectsApplied(Client.Proposes("b", new KeyedCommand(new IdempotencyKey("b"))), "4:b");
+        Assert.Equal([EntryKind.NoOp, EntryKind.KeyLifetime, EntryKind.Command, EntryKind.Command], Log.Select(e => e.Kind));
     }
 
     [Fact]
-    public void Where_a_client_opened_a_session_the_leader_opens_none_for_keys()
+    public void A_user_who_is_not_identified_can_have_only_a_brief_key()
     {
-        LeaderWithSession();
-        Client.Proposes("a", new KeyedCommand(new IdempotencyKey("a")));
+        EstablishedLeader(members: 1);
+        Client.Proposes("a", new KeyedCommand(new IdempotencyKey("a") { Owner = KeyOwner.Unidentified }));
+        Assert.Contains("ClaimTypes.NameIdentifier", Client.Expects<RequestRefused>().Reason, StringComparison.Ordinal);
+        Client.Proposes("a", new KeyedCommand(new IdempotencyKey("a;raft-ttl=70") { Owner = KeyOwner.Unidentified }));
         Client.Expects<CommandApplied>();
-        Assert.Single(Log, e => e.Kind == EntryKind.OpenSaltedSession);
     }
 
     [Fact]
@@ -119,7 +116,7 @@ public sealed class SessionTests : RaftScenario
     }
 
     [Fact]
-    public void A_key_is_one_command_whoever_sends_it()
+    public void A_key_is_one_command_whichever_client_sends_it()
     {
         EstablishedLeader(members: 1);
         var other = NewClient("other");

@@ -10,9 +10,9 @@ public sealed class RaftSettingsTests
     [Fact]
     public void A_key_is_kept_for_as_long_as_a_client_sends_a_command_again()
     {
-        var settings = TestSettings.With("raft { client.request-timeout = 30s, idempotency-retention = 1s }");
+        var settings = TestSettings.With("raft { client.request-timeout = 30s, idempotency-key-lifetime = 1s }");
 
-        Assert.Equal(TimeSpan.FromSeconds(30), settings.IdempotencyRetention);
+        Assert.Equal(TimeSpan.FromSeconds(30), settings.IdempotencyKeyLifetime);
     }
 
     [Theory]

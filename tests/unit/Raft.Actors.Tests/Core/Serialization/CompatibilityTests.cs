@@ -91,7 +91,7 @@ public sealed class CompatibilityTests
     {
         Assert.Equal(
             "NoOp=0 Command=1 OpenSession=2 Readmission=3 Configuration=4 OpenSaltedSession=5 EffectsDelivered=6 Upgrade=7 "
-            + "SecondUpgrade=8",
+            + "SecondUpgrade=8 KeyLifetime=9",
             Numbers<EntryKind>());
         Assert.Equal("StaleTerm=0 AlreadyVoted=1 LogNotUpToDate=2 LeaderIsKnown=3 AwaitsReadmission=4", Numbers<VoteDenial>());
         Assert.Equal("Linearizable=0 Stale=1 Lease=2 Follower=3", Numbers<ReadConsistency>());

@@ -6,6 +6,21 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>What the owners and the lifetime of idempotency keys add, before the earlier samples.</summary>
+    private static object[] WithKeyLifetime(IReadOnlyList<object> earlier)
+    {
+        T First<T>() => earlier.OfType<T>().First();
+        var owned = new Proposal(7, new byte[1]) { Origin = new KeyedCommand(new IdempotencyKey("k") { Owner = "ann" }) };
+        return
+        [
+            First<Propose>() with { Proposals = [.. First<Propose>().Proposals, owned] },
+            First<AppendEntries>() with { MembersKeepKeys = true },
+            First<EntriesLent>() with { Append = First<EntriesLent>().Append with { MembersKeepKeys = true } },
+            First<AppendAccepted>() with { Features = new(Features.KeyLifetime, 2) },
+            .. earlier,
+        ];
+    }
+
     /// <summary>Puts the samples of lending a state, and of naming a recovery's successor, before the earlier ones.</summary>
     private static object[] WithLending(IReadOnlyList<object> earlier)
     {

@@ -2,25 +2,12 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.Tables;
 using Raft.Actors.Tests.Serialization;
-using Raft.Actors.Tests.Sessions;
 using Xunit;
 
 namespace Raft.Actors.Tests.Telemetry;
 
 public sealed class LimitUseTests
 {
-    [Fact]
-    public void Idempotency_keys_count_only_until_they_can_be_displaced_also_in_an_idle_group()
-    {
-        var table = new TableRun();
-        table.SendKeyed("a");
-        table.Open(timeoutSeconds: 100, retentionSeconds: 10);
-        table.Pass(6);
-        table.SendKeyed("b");
-
-        Assert.Equal([2, 1, 0], [table.RetainedAfter(3), table.RetainedAfter(5), table.RetainedAfter(11)]);
-    }
-
     [Fact]
     public void The_largest_lease_is_reported_until_its_keys_are_gone()
     {

@@ -90,8 +90,8 @@ public sealed class ExpiryTests
         _run.SendKeyed("k", "a");
         var refused = Assert.IsType<RequestRefused>(_run.SendKeyed("k", "b"));
         Assert.Equal(
-            "The idempotency key 'k' was used for another command, or for this one in another form; use a new key only for a new "
-            + "request.",
+            "The idempotency key 'k' was used for another command, for this one in another form, or by another caller; use a new "
+            + "key only for a new request.",
             refused.Reason);
         Assert.Equal(["1:a"], _run.Applied);
     }

@@ -203,7 +203,7 @@ public sealed class SessionTableTests
         Assert.Equal(limits, SessionLimits.Decode(limits.Encode()));
         Assert.Equal("d20400000000000005000000060000001503000000000000", Convert.ToHexStringLower(limits.Encode().Span));
         Assert.Equal(TimeSpan.Zero, SessionLimits.Decode(limits.Encode()[..16])!.Retention);
-        Assert.Null(SessionLimits.Decode(Convert.FromHexString("d2040000000000000500000006000000ffffffffffffffff")));
+        Assert.Null(SessionLimits.Decode(Convert.FromHexString("d20400000000000005000000060000000000000000000080")));
     }
 
     /// <summary>Its client may still send the command again (hazard 36).</summary>

@@ -2,6 +2,7 @@ using System.Text;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
+using Raft.Actors.Tables;
 using Xunit;
 
 namespace Raft.Actors.Tests.Sessions;
@@ -14,11 +15,9 @@ internal sealed class TableRun
     private readonly SessionTable _table;
     private TimeSpan _time;
 
-    public TableRun() => _table = new SessionTable(entry =>
-    {
-        _applied.Add($"{entry.Index}:{Encoding.UTF8.GetString(entry.Command.Span)}");
-        return Encoding.UTF8.GetBytes(_applied[^1]);
-    });
+    public TableRun(StateTables? tables = null) => _table = new SessionTable(Apply, tables);
+
+    public SessionTable Table => _table;
 
     /// <summary>The commands that the state machine has applied.</summary>
     public IReadOnlyList<string> Applied => _applied;
@@ -27,11 +26,9 @@ internal sealed class TableRun
 
     public int Sessions => _table.Sessions;
 
-    public int Keys => _table.Keys;
+    public long Keys => _table.Keys;
 
     public long ResultBytes => _table.ResultBytes;
-
-    public long RetainedAfter(double idleSeconds) => _table.ReadLimit(TimeSpan.FromSeconds(idleSeconds)).Used;
 
     /// <summary>Log time passes.</summary>
     public void Pass(double seconds) => _time += TimeSpan.FromSeconds(seconds);
@@ -64,8 +61,15 @@ internal sealed class TableRun
         Take(EntryKind.Command, Encoding.UTF8.GetBytes(command), new SessionCommand(session, sequence, acknowledged));
 
     /// <summary>The next entry is a command with a key.</summary>
-    public ClientReply? SendKeyed(string key, string command = "x") =>
-        Take(EntryKind.Command, Encoding.UTF8.GetBytes(command), new KeyedCommand(new IdempotencyKey(key)));
+    public ClientReply? SendKeyed(string key, string command = "x", string? owner = null)
+    {
+        var bytes = Encoding.UTF8.GetBytes(command);
+        return Take(EntryKind.Command, bytes, new KeyedCommand(new IdempotencyKey(key) { Owner = owner }).InEntry(bytes));
+    }
+
+    /// <summary>The next entry gives keys a lifetime.</summary>
+    public void KeepKeys(double seconds) =>
+        Take(EntryKind.KeyLifetime, SessionLimits.EncodeKeyLifetime(TimeSpan.FromSeconds(seconds)), origin: null);
 
     /// <summary>The next entry is a command without an origin.</summary>
     public ClientReply? Send(string command) => Take(EntryKind.Command, Encoding.UTF8.GetBytes(command), origin: null);
@@ -85,5 +89,11 @@ internal sealed class TableRun
         Assert.Equal(
             (index, 1, $"{index}:{command}"),
             (applied.Index.Value, applied.Term.Value, Encoding.UTF8.GetString(applied.Result.Span)));
+    }
+
+    private ReadOnlyMemory<byte> Apply(LogEntry entry)
+    {
+        _applied.Add($"{entry.Index}:{Encoding.UTF8.GetString(entry.Command.Span)}");
+        return Encoding.UTF8.GetBytes(_applied[^1]);
     }
 }

@@ -1,0 +1,32 @@
+using System.Security.Claims;
+using System.Text;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>The values of <see cref="IdempotencyKey.Owner"/>: hashes, so that all have one size.</summary>
+internal static class KeyOwner
+{
+    /// <summary>A user who can't be told from others.</summary>
+    public const string Unidentified = "";
+
+    /// <summary>Returns the user on whose behalf the calling code runs. The request context of actors sets it, once.</summary>
+    public static Func<ClaimsPrincipal?> CurrentUser { get; set; } = static () => null;
+
+    /// <summary>Roles and other claims can change between two logins, and so can the name of a user with an identifier.</summary>
+    /// <returns>Null unless the user is authenticated.</returns>
+    public static string? Of(ClaimsPrincipal? user)
+    {
+        if (user?.Identities.FirstOrDefault(one => one.IsAuthenticated) is not { } identity) return null;
+        return IdOf(identity) is { Length: > 0 } id ? Hash($"id {id}")
+            : identity.Name is { Length: > 0 } name ? Hash($"name {name}")
+            : Unidentified;
+    }
+
+    public static string OfToken(string name) => Hash($"token {name}");
+
+    /// <summary>A token has <c>sub</c> in place of <see cref="ClaimTypes.NameIdentifier"/> unless claims are mapped.</summary>
+    public static string? IdOf(ClaimsIdentity identity) =>
+        (identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst("sub"))?.Value;
+
+    private static string Hash(string owner) => Convert.ToBase64String(Digest.Of(Encoding.UTF8.GetBytes(owner)).ToBytes());
+}
