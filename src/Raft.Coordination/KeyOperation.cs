@@ -80,11 +80,14 @@ public sealed record KeyOperation
     public static KeyOperation Delete(string key) => new(KeyOperationKind.Delete, key);
 
     /// <summary>Removes the keys with a prefix.</summary>
-    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="prefix">The prefix.</param>
     /// <param name="limit">
     /// Removes only the first keys, at most so many. With 0 it removes all, and the transaction is refused if it would remove
     /// more than 100,000.
     /// </param>
-    public static KeyOperation DeletePrefix(string prefix, int limit = 0) =>
-        new(KeyOperationKind.DeletePrefix, prefix) { Limit = limit };
+    /// <exception cref="ArgumentException">The prefix is empty, as a setting that is missing would leave it.</exception>
+    public static KeyOperation DeletePrefix(string prefix, int limit = 0) => prefix is ""
+        ? throw new ArgumentException(
+            "An empty prefix would delete all keys. Name a prefix, or list the keys and delete each.", nameof(prefix))
+        : new(KeyOperationKind.DeletePrefix, prefix) { Limit = limit };
 }

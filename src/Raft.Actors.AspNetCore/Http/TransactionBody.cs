@@ -82,6 +82,8 @@ internal static class TransactionBody
             ({ Get: { } key, Lease: null, Limit: null, After: null }, null) => KeyOperation.Get(key),
             ({ Delete: { } key, Lease: null, Limit: null, After: null }, null) => KeyOperation.Delete(key),
             ({ GetPrefix: { } prefix, Lease: null }, null) => KeyOperation.GetPrefix(prefix, given.Limit ?? 0, given.After ?? ""),
+            ({ DeletePrefix: "" }, _) =>
+                throw Bad($"{at} has an empty prefix, which would delete all keys. Name one, or list the keys and delete each."),
             ({ DeletePrefix: { } prefix, Lease: null, After: null }, null) => KeyOperation.DeletePrefix(prefix, given.Limit ?? 0),
             _ => throw Bad($"{at} {OfOperation}."),
         };

@@ -78,7 +78,7 @@ internal static class TransactionDocument
         ("getPrefix", ApiDocument.Text("Reads a page of the keys with this prefix.")),
         ("put", ApiDocument.Text("Sets this key to `value` or `text`.")),
         ("delete", ApiDocument.Text("Deletes this key.")),
-        ("deletePrefix", ApiDocument.Text("Deletes the keys with this prefix; all keys if it is empty.")),
+        ("deletePrefix", ApiDocument.Text("Deletes the keys with this prefix, which must not be empty.")),
         ("value", Base64),
         ("text", ApiDocument.Text("The value, as text.")),
         ("lease", ApiDocument.Integer("The lease with which the key of `put` ends.")),

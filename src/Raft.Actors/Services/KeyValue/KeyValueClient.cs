@@ -134,7 +134,7 @@ public sealed class KeyValueClient(IRaftClient client)
     }
 
     /// <summary>Removes all keys with a prefix, in one revision.</summary>
-    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="prefix">The prefix, which must not be empty.</param>
     /// <param name="idempotencyKey">
     /// Makes all writes with the same idempotency key one write; null for an independent write.
     /// </param>

@@ -91,6 +91,7 @@ public sealed class StoreClientTests(SharedNode shared) : IClassFixture<SharedNo
         Assert.True(first is { Succeeded: true, Results: [{ Entries: [{ Key: "t/2" }], More: true }, { Deleted: 1 }, _, _] });
         Assert.False(second.Succeeded);
         Assert.Equal([0, 255], second.Results[0].Entries[0].Value.ToArray());
+        await Assert.ThrowsAsync<ArgumentException>(() => _store.DeletePrefixAsync(""));
         Assert.Equal(2, await _store.DeletePrefixAsync("t/"));
         await Assert.ThrowsAsync<ArgumentException>(() => _store.DeletePrefixAsync("t\ud800"));
     }

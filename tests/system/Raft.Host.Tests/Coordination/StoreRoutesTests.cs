@@ -76,6 +76,7 @@ public sealed class StoreRoutesTests(SharedNode shared) : IClassFixture<SharedNo
     [InlineData("""{"then":[{"deletePrefix":"k","after":"kept"}]}""", "then[0] must be one of")]
     [InlineData("""{"then":[{"deletePrefix":"k","limit":-1}]}""", "negative")]
     [InlineData("""{"then":[{"put":"","text":""}]}""", "empty")]
+    [InlineData("""{"then":[{"deletePrefix":""}]}""", "then[0] has an empty prefix")]
     [InlineData("""{"then":[{"put":"\ud800","text":""}]}""", "invalid at then[0].put")]
     [InlineData("""{"then":[{"put":"kept","text":""},{"deletePrefix":"k"}]}""", "twice")]
     public async Task An_invalid_transaction_gets_a_reason_and_changes_nothing(string body, string reason)

@@ -103,4 +103,14 @@ public sealed class StoreCoordinationTests : IAsyncLifetime
         Assert.Equal([created.Revision, result.Index], result.Results[1].Entries.Select(entry => entry.CreateRevision));
         Assert.Equal(2, await _store.DeletePrefixAsync("dir/"));
     }
+
+    [Fact]
+    public async Task An_empty_prefix_deletes_nothing()
+    {
+        await _store.PutAsync("kept/a", default, WriteCondition.None);
+
+        await Assert.ThrowsAsync<ArgumentException>(() => _store.DeletePrefixAsync(""));
+
+        Assert.Equal(1, await _store.DeletePrefixAsync("kept/"));
+    }
 }
