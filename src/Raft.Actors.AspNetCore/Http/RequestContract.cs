@@ -12,8 +12,8 @@ using Raft.Actors.AspNetCore.Compatibility;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
-/// Refuses a request that changes something if it has an option that its route does not document. The route would ignore the
-/// option, and so make a change that the caller did not ask for, such as a deletion in spite of <c>?dryRun=true</c>.
+/// Refuses a request with an option that its route does not document. The route would ignore the option, and so delete in spite
+/// of <c>?dryRun=true</c>, or list all keys for <c>?prefx=a/</c>. Of a read, only the parameters are checked.
 /// </summary>
 internal sealed class RequestContract
 {
@@ -28,11 +28,12 @@ internal sealed class RequestContract
     private readonly string[] _headers;
     private readonly string[] _acceptedHeaders;
     private readonly BodyContract _body;
+    private readonly bool _isRead;
 
-    private RequestContract(RouteDocument document, IEnumerable<OpenApiParameter> shared, bool isRepeatable)
+    private RequestContract(RouteDocument document, IEnumerable<OpenApiParameter> shared, bool isRepeatable, bool isRead)
     {
         var names = document.Parameters.Concat(shared).DistinctBy(p => (p.In, p.Name)).ToLookup(p => p.In, p => p.Name!);
-        (_document, _body) = (document, new BodyContract(document.JsonBody));
+        (_document, _body, _isRead) = (document, new BodyContract(document.JsonBody), isRead);
         (_parameters, _headers) = ([.. names[ParameterLocation.Query]], [.. names[ParameterLocation.Header]]);
 
         // Clients send their cluster with every request, and some send an idempotency key with every write.
@@ -40,7 +41,7 @@ internal sealed class RequestContract
         if (isRepeatable) _acceptedHeaders = [.. _acceptedHeaders, ApiNames.IdempotencyKeyHeader];
     }
 
-    /// <summary>Adds the check to a change or a strict read. As a filter, it runs after the checks of access.</summary>
+    /// <summary>Adds the check to a change, or a read with parameters. As a filter, it follows the checks of access.</summary>
     /// <param name="endpoint">The route. Its metadata has the parameters that it shares with others.</param>
     /// <param name="document">Its documentation.</param>
     /// <returns>Whether the route has got the check.</returns>
@@ -48,9 +49,9 @@ internal sealed class RequestContract
     {
         string[] methods = [.. endpoint.Metadata.OfType<IHttpMethodMetadata>().SelectMany(known => known.HttpMethods)];
         var isRead = methods.All(method => HttpMethods.IsGet(method) || HttpMethods.IsHead(method));
-        if (isRead && !document.IsStrictRead) return false;
-        var contract = new RequestContract(
-            document, endpoint.Metadata.OfType<OpenApiParameter>(), document.IsRepeatable || !methods.Any(HttpMethods.IsPost));
+        if (isRead && !document.Parameters.Any(parameter => parameter.In == ParameterLocation.Query)) return false;
+        var isRepeatable = document.IsRepeatable || !methods.Any(HttpMethods.IsPost);
+        var contract = new RequestContract(document, endpoint.Metadata.OfType<OpenApiParameter>(), isRepeatable, isRead);
         endpoint.FilterFactories.Add((_, next) => context => contract.CheckAsync(context, next));
         return true;
     }
@@ -75,7 +76,7 @@ internal sealed class RequestContract
     {
         var request = context.HttpContext.Request;
         if (request.QueryString.HasValue) CheckQuery(request);
-        if (_document.IsStrictRead) return next(context);
+        if (_isRead) return next(context);
         CheckHeaders(request.Headers);
         return _document.Body is null && ProgramRequests.MayHaveBody(request) ? CheckBodyAsync(context, next) : next(context);
     }
@@ -88,8 +89,10 @@ internal sealed class RequestContract
             throw BadOption.Of("parameter", "The query is not valid UTF-8. Percent-encode its UTF-8 bytes.");
         foreach (var (name, values) in request.Query)
         {
+            // The dashboard names its selected group in every read, also of what the groups share.
+            if (_isRead && name == "group") continue;
             if (!_parameters.Contains(name, StringComparer.OrdinalIgnoreCase)) throw Unknown("parameter", name);
-            if (!_document.IsStrictRead) RequireOneValue("parameter", name, values);
+            if (!_isRead) RequireOneValue("parameter", name, values);
         }
     }
 

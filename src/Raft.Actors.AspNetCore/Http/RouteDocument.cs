@@ -5,8 +5,8 @@ using Microsoft.OpenApi;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
-/// The documentation of one route in an OpenAPI document, besides the type of its response. A route that changes something
-/// accepts only the options that it has here (<see cref="RequestContract"/>).
+/// The documentation of one route in an OpenAPI document, besides the type of its response. A route accepts only the options
+/// that it has here (<see cref="RequestContract"/>).
 /// </summary>
 /// <param name="Id">The operation id, for generated clients.</param>
 /// <param name="Tag">The group under which the route is listed.</param>
@@ -24,9 +24,6 @@ internal sealed record RouteDocument(string Id, string Tag, string Summary)
 
     /// <summary>The content type of that body; null for any bytes.</summary>
     public string? BodyType { get; init; }
-
-    /// <summary>Whether this read refuses unknown parameters too, because ignoring one would widen what it finds.</summary>
-    public bool IsStrictRead { get; init; }
 
     /// <summary>
     /// The schema of a JSON request body; null if the request has none. The server also accepts an empty body, but only with the

@@ -117,7 +117,6 @@ internal static class StateDocument
     private static RouteDocument Read(string id, string summary, string answer) => new(id, Tag, summary)
     {
         Answer = answer,
-        IsStrictRead = true,
         Problems = new Dictionary<int, string>
         {
             [400] = "A parameter is unknown or invalid.",

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Http;
 
-/// <summary>An option of a request that changes something is honoured or refused.</summary>
+/// <summary>An option of a request is honoured or refused.</summary>
 public sealed partial class RequestContractTests(SharedNode shared, PrinterService service)
     : IClassFixture<SharedNode>, IClassFixture<PrinterService>
 {
@@ -39,6 +39,25 @@ public sealed partial class RequestContractTests(SharedNode shared, PrinterServi
             http,
             ChangesOf(routes.Where(route => route.RoutePattern.RawText!.StartsWith("/ops", StringComparison.Ordinal))),
             query: "group=bank&");
+    }
+
+    [Theory]
+    [InlineData("kv?prefx=a/", "'prefx'")]
+    [InlineData("changes?keys=a", "'keys'")]
+    [InlineData("locks?prefx=a", "'prefx'")]
+    [InlineData("holders/report?leas=7", "'leas'")]
+    [InlineData("status?nod=n2", "'nod'")]
+    public Task A_read_that_has_parameters_refuses_an_unknown_one(string path, string name) =>
+        RefusesAsync(_node.Http, $"GET /api/{path}", body: null, header: null, $"unknown parameter {name}");
+
+    [Theory]
+    [InlineData("/health/live?probe=1")]
+    [InlineData("/api/log?limit=1&group=default")]
+    public async Task A_read_accepts_the_selected_group_and_one_without_parameters_accepts_any(string path)
+    {
+        using var answer = await SendAsync(_node.Http, $"GET {path}", body: null, header: null);
+
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
     [Fact]
