@@ -54,6 +54,7 @@ internal sealed class ImportRun : IDisposable
         var room = new ImportRoom(_system, PersistenceGroups.Of(_system), _limits);
         var check = new ImportCheck(_source, _forms, _snapshots, room, _progress);
         await check.RunAsync(ids, PagesAfter(Offset.NoOffset()), _actors, _token).ConfigureAwait(false);
+        await ImportMark.SetAsync(PersistenceGroups.Of(_system), _token).ConfigureAwait(false);
         _expected = check.Events;
         _log.Info("The import has {Megabytes} MB of {Actors} actors to copy", room.Megabytes, _actors.All.Count());
     }

@@ -79,9 +79,9 @@ public sealed class RaftReadJournal :
         var start = PositionsOf(offset);
         var last = (offset as FromEnd)?.Count ?? 0;
         bool[] phases = isLive && _groups.Count > 1 ? [false, true] : [isLive];
-        return Source.Single(start).ConcatMany(first =>
+        return GroupPages.Base(_groups, isLive).ConcatMany(above =>
         {
-            long[] positions = [.. first];
+            long[] positions = [.. start.Select(given => PositionOf(given, above))];
             Source<Found, NotUsed> Of(int group, bool waits) =>
                 Events(group, new Read(ReadOf(selection, name, positions[group], waits)) { Last = last }, isLive);
 
@@ -90,7 +90,7 @@ public sealed class RaftReadJournal :
                 .SelectMany(found =>
                 {
                     positions[found.Group] = found.Row.Id;
-                    return Envelopes(found, RaftOffset.Of(positions));
+                    return Envelopes(found, RaftOffset.Of([.. positions.Select(position => above + position)]));
                 }));
         });
     }
@@ -100,6 +100,13 @@ public sealed class RaftReadJournal :
         ? of(first)
         : ByTime(first, count / 2, of).MergeSorted(
             ByTime(first + (count / 2), count - (count / 2), of), (a, b) => a.Stored.Timestamp.CompareTo(b.Stored.Timestamp));
+
+    /// <summary>The former journal has given other numbers to the same events, so its offset would skip or repeat some.</summary>
+    private static long PositionOf(long offset, long above) => offset == 0 || above == 0 ? offset
+        : offset >= above ? offset - above
+        : throw new ArgumentException(
+            $"The offset {offset} is from before the import. Replace it by that of the envelope of the last event that its "
+            + $"consumer has handled; or if the Raft journal has issued it, add {above}.");
 
     private long[] PositionsOf(Offset? offset) => offset switch
     {

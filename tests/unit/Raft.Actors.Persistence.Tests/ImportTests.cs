@@ -51,6 +51,28 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
+    public async Task After_an_import_a_query_refuses_an_offset_of_the_former_journal_and_continues_from_its_own()
+    {
+        await using var service = await StartAsync(groups: 1);
+        await Former(service, "gone").WriteAsync(1, "deleted", "deleted too");
+        await Former(service, "gone").DeleteAsync(2);
+        await Former(service, "a").WriteAsync(1, "one");
+        var former = (await service.AllAsync(QueryOf(service).CurrentAllEvents(Offset.NoOffset())))[^1].Offset;
+        await ImportAsync(service, QueryOf(service));
+        var own = (await service.AllAsync(service.Queries.CurrentAllEvents(Offset.NoOffset())))[^1].Offset;
+        await service.Open("a").WriteAsync("two", "three", "four");
+
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(
+            () => service.AllAsync(service.Queries.CurrentAllEvents(former)));
+
+        Assert.Contains("from before the import", refusal.Message);
+        var live = await service.Follow(service.Queries.AllEvents(own)).NextAsync(3);
+        Assert.Equal(["two", "three", "four"], live.Select(envelope => envelope.Event));
+        var newest = await service.AllAsync(service.Queries.CurrentAllEvents(new FromEnd(1)));
+        Assert.Equal(live[^1].Offset, Assert.Single(newest).Offset);
+    }
+
+    [Fact]
     public async Task An_actor_that_has_written_to_the_Raft_journal_already_stops_the_import()
     {
         await using var service = await StartAsync(groups: 1);
