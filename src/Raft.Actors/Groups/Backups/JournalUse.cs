@@ -23,15 +23,17 @@ internal static class JournalUses
     public static async Task<JournalUse> ReadAsync(ActorSystem system, string persistenceId)
     {
         // A node's own snapshot begins as a restore does.
-        var use = await FirstAsync(16).ConfigureAwait(false);
-        return use == JournalUse.CutOff ? await FirstAsync(long.MaxValue).ConfigureAwait(false) : use;
+        var use = await ReadStartAsync(system, persistenceId).ConfigureAwait(false);
+        return use == JournalUse.CutOff ? await ReadStartAsync(system, persistenceId, long.MaxValue).ConfigureAwait(false) : use;
+    }
 
-        Task<JournalUse> FirstAsync(long events)
-        {
-            var found = new TaskCompletionSource<JournalUse>(TaskCreationOptions.RunContinuationsAsynchronously);
-            system.ActorOf(ActorProps.Create(() => new JournalProbe(persistenceId, events, found)));
-            return found.Task;
-        }
+    /// <summary>Reads the first events. A few tell whether the journal is blank.</summary>
+    /// <exception cref="IOException">The journal can't be read.</exception>
+    public static Task<JournalUse> ReadStartAsync(ActorSystem system, string persistenceId, long events = 16)
+    {
+        var found = new TaskCompletionSource<JournalUse>(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.ActorOf(ActorProps.Create(() => new JournalProbe(persistenceId, events, found)));
+        return found.Task;
     }
 
     /// <summary>Returns what a journal has with one more event.</summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Cluster;
 using Akka.Event;
 using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
@@ -27,6 +28,8 @@ internal sealed class ServiceBackups
     /// <summary>A phase of Akka's shutdown may take 5 s.</summary>
     private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(4);
 
+    private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
+
     private readonly ActorSystem _system;
     private readonly BackupSetup _setup;
     private readonly RaftSettings _first;
@@ -35,9 +38,7 @@ internal sealed class ServiceBackups
     private readonly CancellationToken _stopping;
     private readonly Lazy<Task> _listening;
     private int _isStarted;
-
-    /// <summary>Whether the process is empty, and leaves the restore to another one.</summary>
-    private volatile bool _isWaiting;
+    private volatile string? _whyWaiting;
 
     private ServiceBackups(ActorSystem system, BackupSetup setup, RaftSettings first)
     {
@@ -50,11 +51,14 @@ internal sealed class ServiceBackups
     }
 
     /// <summary>Why the process must not begin an empty service, as a clause; null if it may.</summary>
-    public string? WhyNoBootstrap => _isWaiting
-        ? $"{_setup.Bucket.Address} has backups, so it waits for a member that has data or has restored them"
-        : null;
+    public string? WhyNoBootstrap => _whyWaiting;
 
-    /// <summary>Restores the newest point if that is due. It blocks, because any use of a group would start it.</summary>
+    private string RestoreSetting => _setup.Options.IsOfNodeProgram ? "RAFT_BACKUP_RESTORE_IF_EMPTY" : "RestoreIfEmpty";
+
+    /// <summary>
+    /// Restores the newest point if that is due, or keeps an empty process from beginning a service beside its backups. It
+    /// blocks, because any use of a group would start it.
+    /// </summary>
     /// <returns>Null if the service has no automatic backups.</returns>
     /// <exception cref="RaftConfigurationException">The process can neither restore nor join.</exception>
     public static ServiceBackups? Prepare(ActorSystem system, RaftSetup program)
@@ -68,7 +72,8 @@ internal sealed class ServiceBackups
         try
         {
 #pragma warning disable VSTHRD002, RS0030 // No actor runs on the thread that starts the host.
-            if (setup.Options.RestoreIfEmpty) backups.RestoreIfEmptyAsync(program).GetAwaiter().GetResult();
+            (setup.Options.RestoreIfEmpty ? backups.RestoreIfEmptyAsync(program) : backups.WaitIfEmptyAsync(program))
+                .GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002, RS0030
             return backups;
         }
@@ -99,17 +104,73 @@ internal sealed class ServiceBackups
         var own = Volatile.Read(ref _isStarted) == 0 ? null
             : await _service.First.TryAskAsync<CommitPosition>(_service.Self, new GetCommitPosition(), _stopping)
                 .ConfigureAwait(false);
-        if (own is not null) _isWaiting = false;
-        return own?.Cluster.IsDrill() == true ? null : !_isWaiting;
+        if (own is not null) _whyWaiting = null;
+        return own?.Cluster.IsDrill() == true ? null : _whyWaiting is null;
+    }
+
+    private IEnumerable<string> JournalsOf(RaftSetup program) => program.Groups
+        .Select(group => new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, group.Id))).Prepend(_first)
+        .Select(settings => settings.PersistenceId).Union(JournalSetup.JournalOf(_system)?.Names ?? []);
+
+    /// <returns>Null if a journal can't be read, which its node reports.</returns>
+    private async Task<bool?> IsBlankAsync(RaftSetup program)
+    {
+        try
+        {
+            foreach (var journal in JournalsOf(program))
+            {
+                if (await JournalUses.ReadStartAsync(_system, journal).ConfigureAwait(false) != JournalUse.Blank) return false;
+            }
+
+            return true;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A process that waits can join members that have data. One that can have no others fails at once.</summary>
+    private async Task WaitIfEmptyAsync(RaftSetup program)
+    {
+        var isBlank = await IsBlankAsync(program).ConfigureAwait(false);
+        if (isBlank == false) return;
+        var isKnown = await TryLookAsync().ConfigureAwait(false);
+        var isAlone = _first.Members.Count == 1 && ((ExtendedActorSystem)_system).Provider is not IClusterActorRefProvider;
+        if (isBlank == true && isAlone && _whyWaiting is { } why)
+            throw new RaftConfigurationException($"{_service.Self} has no data, and does not start: {why}.");
+        if (!isKnown) _ = LookUntilKnownAsync();
+    }
+
+    private async Task LookUntilKnownAsync()
+    {
+        do await _service.PauseAsync(RetryTime, _stopping).ConfigureAwait(false);
+        while (_whyWaiting is not null && !await TryLookAsync().ConfigureAwait(false));
+    }
+
+    /// <returns>False if the storage has not told whether it has backups.</returns>
+    private async Task<bool> TryLookAsync()
+    {
+        var address = _setup.Bucket.Address;
+        try
+        {
+            _whyWaiting = (await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false)).IsEmpty
+                ? null
+                : $"{address} has backups. Unless another member has the data, set {RestoreSetting}, or empty the data folder "
+                    + "and run raft restore; or give a new service another address";
+            return true;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            _whyWaiting = $"it can't tell whether {address} has backups ({e.Message.TrimEnd('.')}). Make that storage available";
+            return false;
+        }
     }
 
     private async Task<bool> IsEmptyAsync(RaftSetup program)
     {
-        var named = program.Groups.Select(group => new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, group.Id)));
-        var journals = named.Prepend(_first).Select(settings => settings.PersistenceId)
-            .Union(JournalSetup.JournalOf(_system)?.Names ?? []);
         var uses = new HashSet<JournalUse>();
-        foreach (var journal in journals.TakeWhile(_ => !uses.Contains(JournalUse.Used)))
+        foreach (var journal in JournalsOf(program).TakeWhile(_ => !uses.Contains(JournalUse.Used)))
             uses.Add(await JournalUses.ReadAsync(_system, journal).ConfigureAwait(false));
         return !uses.Contains(JournalUse.Used) && (uses.Contains(JournalUse.CutOff) || !uses.Contains(JournalUse.Restored));
     }
@@ -119,21 +180,25 @@ internal sealed class ServiceBackups
         if (!await IsEmptyAsync(program).ConfigureAwait(false)) return;
         var (log, self, address) = (_service.Log, _service.Self, _setup.Bucket.Address);
         var contents = await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false);
-        var setting = _setup.Options.IsOfNodeProgram ? "RAFT_BACKUP_RESTORE_IF_EMPTY" : "RestoreIfEmpty";
         if (contents.IsEmpty)
             throw new RaftConfigurationException(
                 $"{self} has no data, and {address} has no backups to restore. Correct the address; or if the service is new, "
-                + $"start it once without {setting}.");
+                + $"start it once without {RestoreSetting}.");
 
         var members = _first.Members.Count > 0 ? _first.Members.Select(member => member.Id) : contents.Voters;
         NodeId[] others = [.. members.Except([self])];
-        if (_isWaiting = members.DefaultIfEmpty(self).MinBy(member => member.Value, StringComparer.Ordinal) != self) return;
+        var waiting = $"{address} has backups, so it waits for a member that has data or has restored them";
+        if (members.DefaultIfEmpty(self).MinBy(member => member.Value, StringComparer.Ordinal) != self)
+        {
+            _whyWaiting = waiting;
+            return;
+        }
 
         log.Info("{Node} is empty, and asks through {Address} whether any other process has data.", self, address);
         _ = _listening.Value;
         if (await _calls.CallAsync(others, _stopping).ConfigureAwait(false) is not { } alive)
             await RestoreAsync(others).ConfigureAwait(false);
-        else if (others.Contains(new NodeId(alive))) _isWaiting = true;
+        else if (others.Contains(new NodeId(alive))) _whyWaiting = waiting;
         else throw new IOException($"Another process, {alive}, still runs with the backups at {address}. Stop it first.");
     }
 

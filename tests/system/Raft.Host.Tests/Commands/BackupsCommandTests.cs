@@ -69,7 +69,7 @@ public sealed class BackupsCommandTests : IDisposable
         CommandLine.ExpectAsync(ExitCode.Failed, ["backups", _data.Path]);
 
     [Fact, Trait(Lane.Name, Lane.CI)]
-    public async Task A_node_reports_its_backups_and_a_listed_time_restores_as_a_drill()
+    public async Task A_node_reports_its_backups_waits_beside_them_without_data_and_a_listed_time_restores_as_a_drill()
     {
         using var http = new HttpClient { BaseAddress = new Uri(Url) };
         await using (await InProcessNode.StartAsync(Settings("n1")))
@@ -85,6 +85,12 @@ public sealed class BackupsCommandTests : IDisposable
         var listed = await CommandLine.RunAsync([], ["backups", Address, "--json"], false, Settings("n1"), default);
         var time = $"{JsonNode.Parse(listed.EndedWith(ExitCode.Done).Output)!["histories"]![0]!["spans"]![0]!["to"]}";
         Assert.Contains(time, await RestoreAsync(ExitCode.Done, "--at", time, "--drill"), StringComparison.Ordinal);
+
+        await using (await InProcessNode.StartAsync(Settings("lost")))
+        {
+            using var status = await http.GetAsync("api/status");
+            Assert.Contains("RAFT_BACKUP_RESTORE_IF_EMPTY", await status.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
 
         await using var copy = await InProcessNode.StartAsync(Settings("copy"));
         Assert.Equal("red", (await CommandLine.WhenServedAsync("kv", "get", "colour", "--node", Url)).TrimEnd());

@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using Raft.Actors.Archives;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors;
@@ -55,13 +56,66 @@ public sealed class ArchiveTests
         Assert.All(await shop.StatusesAsync(), status => Assert.True(status.CommitIndex.Value > int.MaxValue));
     }
 
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_sole_node_that_has_lost_its_disk_does_not_start_beside_its_backups()
+    {
+        await using var shop = NewShop(out var backups);
+        await shop.StartAsync("n1");
+        await ArchivedAsync(shop, backups);
+        await shop.StopAsync();
+        shop.Lose("n1");
+
+        var refused = await Assert.ThrowsAnyAsync<RaftConfigurationException>(() => shop.StartAsync("n1"));
+
+        Assert.All(
+            ["has backups", "RestoreIfEmpty", "raft restore", "another address"],
+            text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task Members_that_have_lost_all_disks_wait_beside_their_backups_and_join_one_that_is_restored()
+    {
+        await using var shop = NewShop(out var backups);
+        await shop.StartAsync("n1", "n2");
+        await AddCoinAsync(shop, "till");
+        var point = await ArchivedAsync(shop, backups);
+        await shop.StopAsync();
+        shop.Lose("n1", "n2");
+
+        await shop.StartAsync("n1", "n2");
+
+        Assert.Contains("has backups", await WhyUnavailableAsync(shop), StringComparison.Ordinal);
+        await RestoreAsync(shop, backups, point, "n2");
+        await shop.HasVotersAsync(groups: 3, "n1,n2");
+        Assert.Equal(1, await CoinsAsync(shop, "till"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task New_members_begin_a_service_only_once_they_can_tell_that_its_address_has_no_backups()
+    {
+        await using var shop = NewShop(out var backups);
+        await File.WriteAllTextAsync(backups.To!, "A file can't be listed.");
+        await shop.StartAsync("n1", "n2");
+        Assert.Contains("is a file", await WhyUnavailableAsync(shop), StringComparison.Ordinal);
+
+        File.Delete(backups.To!);
+
+        Assert.Equal(1, await AddCoinAsync(shop, "till"));
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
-    public async Task A_service_that_has_begun_empty_at_the_same_address_is_not_taken_for_the_newest_backup()
+    public async Task A_service_that_has_moved_to_the_address_of_another_is_not_taken_for_the_newest_backup()
     {
         await using var shop = NewShop(out var backups);
         shop.More += akka => akka.AddHocon("raft.cluster-id = shop", HoconAddMode.Prepend);
+        var address = backups.To;
         for (var start = 0; start < 2; start++)
         {
+            backups.To = shop.PathOf($"first-{start}");
+            await shop.StartAsync("n1");
+            await AddCoinAsync(shop, "till");
+            await shop.StopAsync();
+            backups.To = address;
             await shop.StartAsync("n1");
             await ArchivedAsync(shop, backups);
             await shop.StopAsync();
@@ -128,6 +182,9 @@ public sealed class ArchiveTests
             own => (own.To, own.Key, own.Every, own.RestoreIfEmpty) = (given.To, given.Key, given.Every, given.RestoreIfEmpty));
         return shop;
     }
+
+    private static async Task<string> WhyUnavailableAsync(Shop shop) =>
+        (await Assert.ThrowsAsync<NodeDownException>(shop.StatusesAsync)).Message;
 
     private static Task<int> AddCoinAsync(Shop shop, string till) => shop.Actors.Get<Till>(till).AskAsync(new Pass(0));
 
