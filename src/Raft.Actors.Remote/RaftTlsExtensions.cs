@@ -57,6 +57,7 @@ public static class RaftTlsExtensions
     internal static AkkaConfigurationBuilder WithTransport(this AkkaConfigurationBuilder builder, TransportSetup setup) =>
         builder
             .AddSetup(setup)
+            .AddSetup(new CheckedPort())
             .WithDispatcher(RaftDispatchers.Nodes)
             .WithDispatcher(RaftDispatchers.StateMachines)
             .AddHocon(Defaults, HoconAddMode.Append)

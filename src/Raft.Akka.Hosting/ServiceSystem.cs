@@ -106,9 +106,10 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     /// <summary>This comes last, because the groups and the application decide where Akka.Remote listens.</summary>
     private void AddTransport(AkkaConfigurationBuilder akka)
     {
+        akka.AddSetup(new CheckedPort());
         if (!settings.UsesTls || akka.Setups.OfType<TransportSetup>().Any()) return;
         var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{TcpSettings.Section}.hostname") ?? "";
-        if (settings.Certificates is null && !Loopback.Is(host)) throw ServiceSettings.NeedsCertificates($"'{host}'");
+        settings.RequireCertificatesFor(host);
         akka.WithRaftTls(settings.Certificates ?? settings.OwnCertificates, tls =>
         {
             (tls.CreateCertificates, tls.SignLog, tls.AcceptOtherMessages) =

@@ -1,5 +1,5 @@
-using System.Net;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 
 namespace Raft.Actors.Remote.Addresses;
@@ -36,7 +36,7 @@ internal sealed record HostPort(string Host, int Port)
     public bool IsAny => Host is "0.0.0.0" or "[::]";
 
     /// <summary>Whether only this machine reaches it.</summary>
-    public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out var ip) && IPAddress.IsLoopback(ip));
+    public bool IsLoopback => RemotePort.IsLoopback(Host);
 
     /// <summary>Returns the address of an ActorSystem.</summary>
     public static HostPort Of(Address address) => new(address.Host ?? "", address.Port ?? 0);

@@ -94,7 +94,8 @@ public sealed class RaftGroup : IRaftGroup
     /// </param>
     /// <param name="disk">Measures the disk of the journal for diagnostics; null for the journal's own probe, if any.</param>
     /// <exception cref="RaftConfigurationException">
-    /// The journal is in memory, and <c>raft.allow-in-memory-journal</c> is off.
+    /// The journal is in memory, and <c>raft.allow-in-memory-journal</c> is off; or Akka.Remote listens beyond loopback without
+    /// TLS, and <c>akka.remote.raft-insecure</c> is off.
     /// </exception>
     public static RaftGroup Start(
         ActorSystem system,
@@ -112,6 +113,7 @@ public sealed class RaftGroup : IRaftGroup
         IDiskProbe? disk,
         IActorRef? vacant)
     {
+        RemotePort.Require(system);
         DefaultJournal.RequireDurable(system, settings);
         var journal = JournalSetup.JournalOf(system);
         if (journal is not null) settings = JournalJoining.Join(system, journal, settings);

@@ -6,9 +6,6 @@ namespace Raft.Hosting.Settings;
 /// <summary>The addresses that only this machine reaches.</summary>
 internal static class Loopback
 {
-    public static bool Is(string host) => host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
-
     /// <summary>Returns a port if it is free, and otherwise any free one, so that several services can run on a laptop.</summary>
     public static int FreePort(int preferred)
     {

@@ -127,9 +127,14 @@ internal sealed class ServiceSettings
         return settings;
     }
 
-    public static RaftConfigurationException NeedsCertificates(string where) => new(
-        $"Without Raft:Certificates a process listens only on loopback, not at {where}. Run it once with --Raft:IssueTo FOLDER "
-        + "and give each process its folder; or on a network that you trust, set Raft:Tls to false.");
+    /// <summary>The certificates that a process makes for itself are of no use on another machine.</summary>
+    /// <exception cref="RaftConfigurationException">The host is not loopback, and the process has no others.</exception>
+    public void RequireCertificatesFor(string host)
+    {
+        const string Secure = "Run it once with --Raft:IssueTo FOLDER, and give each process its folder as Raft:Certificates";
+        if (UsesTls && Certificates is null && RemotePort.WhyRefused(host, Secure, "Raft:Tls to false") is { } why)
+            throw new RaftConfigurationException(why);
+    }
 
     /// <summary>A client stores nothing, unless it issues its certificate with the CA in <see cref="Data"/>.</summary>
     /// <exception cref="RaftConfigurationException">A folder with data depends on where the process starts.</exception>
@@ -230,8 +235,7 @@ internal sealed class ServiceSettings
                 "NodeId", $"must name this node among the members: {string.Join(" or ", Members.Select(m => m.Id))}.");
         if (Postgres is not null && Discovery is not null && NodeId is null)
             throw read.Wrong("Postgres", "needs Raft:NodeId, because only replicas with SQLite find a name by themselves.");
-        if (!UsesTls || Certificates is not null) return;
-        if (Discovery is not null) throw NeedsCertificates($"an address of {Discovery}");
-        if (Members.FirstOrDefault(member => !Loopback.Is(member.Host)) is { } remote) throw NeedsCertificates(remote.Host);
+        if (Discovery is not null) RequireCertificatesFor($"an address of {Discovery}");
+        foreach (var member in Members) RequireCertificatesFor(member.Host);
     }
 }

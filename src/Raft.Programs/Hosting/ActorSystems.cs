@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Raft.Actors.Configuration;
 using Raft.Actors.Remote;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
@@ -38,7 +39,7 @@ internal static class ActorSystems
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
         var transport = security.SetupOf(self, remote);
         AkkaConfigurationBuilder AddTransport(AkkaConfigurationBuilder akka) =>
-            security.Folder is null ? akka.AddSetup(transport) : akka.WithTransport(transport);
+            security.Folder is null ? akka.AddSetup(transport).AddSetup(new CheckedPort()) : akka.WithTransport(transport);
         try
         {
             var system = create?.Invoke(AddTransport)

@@ -65,12 +65,10 @@ internal sealed record PeerSecurity
     {
         if (PlatformWarning(Wire.HasTls13) is { } lack) ProgramLog.Warn(lack);
         if (Folder is not null) return CredentialsOf(name);
-        if (Warning(address) is not { } warning) return null;
-        if (!AllowsInsecure)
-            throw new BadVariableException(
-                $"Without TLS, anybody who reaches {address.Listening} could act as a node. Run 'raft cert init' and "
-                + $"'{name.Command}', and set RAFT_CERTS to their folder; or set RAFT_INSECURE=1 if you trust the network.");
-        ProgramLog.Warn(warning);
+        var secure = $"Run 'raft cert init' and '{name.Command}', and set RAFT_CERTS to their folder";
+        if (!AllowsInsecure && RemotePort.WhyRefused(address.Listening.Host, secure, "RAFT_INSECURE=1") is { } why)
+            throw new BadVariableException(why);
+        if (Warning(address) is { } warning) ProgramLog.Warn(warning);
         return null;
     }
 

@@ -23,6 +23,7 @@ public static class ReplicatedActorsClientExtensions
     /// <example>
     /// <code>
     /// builder.Services.AddAkka("bank", akka =&gt; akka
+    ///     .WithRaftTls("certs", tls =&gt; tls.ClientName = "web")
     ///     .WithReplicatedActorsClient("accounts", client =&gt; client.Contacts = ["n1=10.0.0.1:4053", "n2=10.0.0.2:4053"]));
     /// builder.Services.AddReplicatedActors();
     /// </code>
@@ -51,8 +52,11 @@ public static class ReplicatedActorsClientExtensions
             .AddHocon(
                 $"akka.remote.dot-netty.tcp {{ hostname = {HoconText.Quoted(host.Trim('[', ']'))}, port = {port} }}",
                 HoconAddMode.Append)
+            .WithPortCheck()
             .StartActors((system, _) =>
             {
+                RemotePort.Require(system);
+
                 // The client's address would have replaced the one that the node has among the members.
                 if (builder.IsNode() != wasNode) throw Refusal("Call it after WithRaft and WithReplicatedActors.");
                 if (ActorSet.In(builder.Setups.OfType<RaftSetup>()).Any(hosted => hosted.Name == name))

@@ -22,6 +22,7 @@ public static class ReplicatedActorsExtensions
     /// <code>
     /// builder.Services.AddAkka("bank", akka =&gt; akka
     ///     .AddHocon(journal, HoconAddMode.Prepend)
+    ///     .WithRaftTls("certs")
     ///     .WithReplicatedActors("accounts", actors =&gt;
     ///     {
     ///         actors.Add&lt;Account&gt;();

@@ -22,15 +22,16 @@ public static class RaftHostingExtensions
     /// Call it once for each group. If the application uses Akka.Cluster, call <c>WithClustering</c> first.
     /// </summary>
     /// <remarks>
-    /// Akka.Remote listens at this node's address in the members, unless <c>WithRemoting</c> sets another. The application
-    /// chooses the journal; an in-memory journal is rejected. The method registers the health checks <c>raft.GROUP.live</c> and
+    /// Akka.Remote listens at this node's address in the members, unless <c>WithRemoting</c> sets another. Beyond loopback that
+    /// needs TLS, as from <c>WithRaftTls</c>, or <c>akka.remote.raft-insecure = on</c>. The application chooses the journal;
+    /// an in-memory journal is rejected. The method registers the health checks <c>raft.GROUP.live</c> and
     /// <c>raft.GROUP.ready</c>, with the tags <c>liveness</c> and <c>ready</c>. The host's start throws a
     /// <see cref="RaftConfigurationException"/> if a setting is wrong. Call <c>ConfigureLoggers</c> first: the method then
     /// replaces the warnings of Akka.Remote about absent nodes with a few sentences.
     /// </remarks>
     /// <example>
     /// <code>
-    /// builder.Services.AddAkka("shop", akka =&gt; akka.WithRaft("orders", options =&gt;
+    /// builder.Services.AddAkka("shop", akka =&gt; akka.WithRaftTls("certs").WithRaft("orders", options =&gt;
     /// {
     ///     options.StateMachine = () =&gt; new Orders();
     ///     options.NodeId = "n1";
@@ -84,7 +85,7 @@ public static class RaftHostingExtensions
     /// </summary>
     /// <example>
     /// <code>
-    /// builder.Services.AddAkka("shop", akka =&gt; akka.WithRaftGroups(groups =&gt;
+    /// builder.Services.AddAkka("shop", akka =&gt; akka.WithRaftTls("certs").WithRaftGroups(groups =&gt;
     /// {
     ///     groups.AddKind&lt;Orders&gt;("orders");
     ///     groups.Raft = raft =&gt;
@@ -178,6 +179,7 @@ public static class RaftHostingExtensions
             .AddSetup(setup)
             .AddHocon(RaftConfig.Serialization, HoconAddMode.Append)
             .AddHocon(RaftConfig.Hosting, HoconAddMode.Append)
+            .WithPortCheck()
             .StartActors(StartGroups);
         if (!filtersLog) return setup;
         builder.StartActors((system, _) => QuietLog.Of(system).OnStarted());

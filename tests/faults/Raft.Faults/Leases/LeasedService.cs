@@ -57,6 +57,7 @@ internal static class LeasedService
         akka.cluster.sharding.state-store-mode = ddata
         akka.coordination.lease.raft.heartbeat-timeout = 14s
         akka.remote.dot-netty.tcp.port = 4053
+        akka.remote.raft-insecure = on
         akka.log-dead-letters = off
         """;
 

@@ -10,6 +10,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Postgres;
+using Raft.Actors.Remote;
 using Raft.Actors.StateMachines.KeyValue;
 using Seats.Domain;
 using Orders = Seats.Domain.SeatPlan;
@@ -24,6 +25,7 @@ internal static class Hosting
     {
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(journal, HoconAddMode.Prepend)            // any durable Akka.Persistence journal
+            .WithRaftTls("/etc/shop/certs")                     // needed beyond loopback
             .WithRaft<Orders>("orders", options =>
             {
                 options.NodeId = "n1";

@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Remote;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 
@@ -12,6 +13,7 @@ internal static class ActorClientExamples
     public static void Connect(WebApplicationBuilder builder)
     {
         builder.Services.AddAkka("bank", akka => akka
+            .WithRaftTls("certs", tls => tls.ClientName = "web")
             .WithReplicatedActorsClient("accounts", client => client.Contacts = ["n1=10.0.0.1:4053", "n2=10.0.0.2:4053"]));
         builder.Services.AddReplicatedActors();
 

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
+using Raft.Actors.Remote;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -36,6 +37,7 @@ internal static class ActorExamples
     {
         builder.Services.AddAkka("bank", akka => akka
             .AddHocon(journal, HoconAddMode.Prepend)
+            .WithRaftTls("certs")
             .WithReplicatedActors("accounts", actors =>
             {
                 actors.Add<Account>();

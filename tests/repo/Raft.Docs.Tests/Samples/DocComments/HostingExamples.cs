@@ -37,7 +37,7 @@ internal static class HostingExamples
 
     public static void OneGroup(WebApplicationBuilder builder)
     {
-        builder.Services.AddAkka("shop", akka => akka.WithRaft("orders", options =>
+        builder.Services.AddAkka("shop", akka => akka.WithRaftTls("certs").WithRaft("orders", options =>
         {
             options.StateMachine = () => new Orders();
             options.NodeId = "n1";
@@ -47,7 +47,7 @@ internal static class HostingExamples
 
     public static void Kinds(WebApplicationBuilder builder)
     {
-        builder.Services.AddAkka("shop", akka => akka.WithRaftGroups(groups =>
+        builder.Services.AddAkka("shop", akka => akka.WithRaftTls("certs").WithRaftGroups(groups =>
         {
             groups.AddKind<Orders>("orders");
             groups.Raft = raft =>
