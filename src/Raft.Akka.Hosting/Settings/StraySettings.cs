@@ -8,7 +8,7 @@ namespace Raft.Hosting.Settings;
 internal static class StraySettings
 {
     /// <summary>The keys that <c>raft</c> lacks, and without which a service would be open or store elsewhere.</summary>
-    private static readonly string[] OfService = ["Data", "SignLog", "Postgres", "Api:Token", "Api:CreateToken", "Api:Path"];
+    private static readonly string[] OfService = ["Data", "SignLog", "Postgres", "Api:Token", "Api:Path"];
 
     /// <summary>Without these, a node would take another place than it was meant to.</summary>
     private static readonly string[] OfIdentity = ["NodeId", "Members", "BootstrapExpect", "ClusterId", "JournalCluster"];
