@@ -46,7 +46,8 @@ internal static class EmbeddedService
                 actors.Add<Account>().Deliver(deliver).Raft = Node;
             }));
         var app = builder.Build();
-        app.MapRaft("", raft => (raft.Group, raft.IsKeyValueStore, raft.AllowChanges) = (Store, true, true));
+        app.MapRaft("", raft =>
+            (raft.Group, raft.IsKeyValueStore, raft.AllowChanges, raft.RequireTokens) = (Store, true, true, false));
         await app.StartAsync();
         return app;
     }

@@ -40,6 +40,7 @@ internal sealed class HostedNode : IAsyncDisposable
             ["RAFT_MEMBERS"] = "n1=127.0.0.1:4053",
             ["RAFT_DATA"] = folder,
             ["RAFT_HTTP"] = "127.0.0.1:8080",
+            ["RAFT_REQUIRE_TOKENS"] = "0",
             ["RAFT_LOG_LEVEL"] = "error",
             ["RAFT_HEARTBEAT_INTERVAL"] = "20ms",
             ["RAFT_ELECTION_TIMEOUT_MIN"] = "100ms",
