@@ -142,7 +142,7 @@ public sealed class RaftKeyValueClient : IDisposable
     }
 
     /// <summary>Deletes all keys with a prefix in one revision, or none if there are more than 100,000.</summary>
-    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="prefix">The prefix, which must not be empty.</param>
     /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
     /// <param name="cancellationToken">Ends the wait. The keys may still be deleted.</param>
     /// <returns>The number of keys that were deleted.</returns>
