@@ -35,7 +35,8 @@ internal static class AccessDocument
             ("name", ApiDocument.Text($"It consists of {NameRule}")),
             ("role", new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] }),
             ("expiresIn", ApiDocument.Text(
-                $"How long the token is valid; without it, until it is revoked. It is {TokenLifetime.Rule}")),
+                "How long the token is valid; without it, until it is revoked. The token must not outlive the one that creates "
+                + $"it. It is {TokenLifetime.Rule}")),
             ("prefixes", new OpenApiSchema
             {
                 Type = JsonSchemaType.Array,

@@ -37,7 +37,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             new CallerAnswer(caller.Name, Roles.NameOf(caller.Role), caller.ExpiresAt, caller.Scope?.Prefixes));
     }
 
-    private Token TokenOf(WantedToken wanted, string secret)
+    private Token TokenOf(WantedToken wanted, string secret, Caller creator)
     {
         if (!Roles.ByName.TryGetValue(wanted.Role, out var role))
             throw RequestProblemException.BadRequest("Invalid role", "The role must be read, write or admin.");
@@ -50,6 +50,10 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             token.ExpiresAt = TokenLifetime.Parse(wanted.ExpiresIn) is { } life
                 ? (now + life).ToUnixTimeMilliseconds()
                 : throw RequestProblemException.BadRequest("Invalid lifetime", $"expiresIn must be {TokenLifetime.Rule}");
+        if (creator.ExpiresAt is { } end && (wanted.ExpiresIn is null || token.ExpiresAt > end.ToUnixTimeMilliseconds()))
+            throw RequestProblemException.BadRequest(
+                "Invalid lifetime",
+                $"Your token expires at {end:u}, and can't create one that outlives it. Give the new one a shorter lifetime.");
         if (wanted.Prefixes is { } prefixes)
             token.Prefixes.Add(TokenPrefixes.Problem(prefixes, role) is { } problem
                 ? throw RequestProblemException.BadRequest("Invalid prefixes", problem)
@@ -84,7 +88,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             "Send the name and the role of the token, and optionally expiresIn and prefixes: "
             + "{\"name\":\"shop\",\"role\":\"write\",\"expiresIn\":\"30d\",\"prefixes\":[\"shop/\"]}.");
         var secret = TokenSecret.New();
-        var token = TokenOf(wanted, secret);
+        var token = TokenOf(wanted, secret, request.HttpContext.Features.Get<Caller>()!);
         var now = await access.QueryAsync(new AccessQuery { Tokens = true }, ReadConsistency.Linearizable, cancellationToken)
             .ConfigureAwait(false);
         token.CreatedAfter = now.AppliedIndex.Value;

@@ -37,6 +37,19 @@ public sealed class TokenExpiryTests
     }
 
     [Fact]
+    public async Task A_token_that_expires_creates_none_that_outlives_it()
+    {
+        await using var node = await GuardedNode.StartAsync(time: _time);
+        var wanted = new { name = "ann", role = "admin", expiresIn = "1d" };
+        var ann = (await TestNode.JsonOf(await node.SendAsync(node.Root, "POST /api/tokens", wanted))).GetProperty("token");
+        Task<int> CreateAsync(object body) => node.StatusAsync(ann.GetString(), "POST /api/tokens", body);
+
+        Assert.Equal(400, await CreateAsync(new { name = "bob", role = "read" }));
+        Assert.Equal(400, await CreateAsync(new { name = "bob", role = "read", expiresIn = "25h" }));
+        Assert.Equal(200, await CreateAsync(new { name = "bob", role = "read", expiresIn = "24h" }));
+    }
+
+    [Fact]
     public async Task A_login_ends_when_the_token_behind_it_expires()
     {
         await using var node = await HttpsNode.StartAsync(new() { Time = _time });
