@@ -65,6 +65,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         if (settings.Discovery is { } name) akka.WithRaftDiscovery(name);
         if (!settings.IsClient) AddJournal(akka, given, node.Id);
         raft.AddTo(akka, settings);
+        if (!settings.IsClient && !HasJournal(given)) NoJournal.AddTo(akka);
         if (!settings.IsClient) settings.Backup.AddTo(akka);
 
         // Once its loggers have stopped, Akka writes to the standard output, which in a console client belongs to the user.
@@ -83,10 +84,12 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= Stop);
     }
 
+    private static bool HasJournal(Config given) => given.GetString(DefaultJournal.Key) is { Length: > 0 };
+
     /// <summary>A node that changed its journal without a word would begin empty.</summary>
     private void AddJournal(AkkaConfigurationBuilder akka, Config given, string? node)
     {
-        var hasOwn = given.GetString("akka.persistence.journal.plugin") is { Length: > 0 };
+        var hasOwn = HasJournal(given);
         var folder = node is null ? null : Path.Combine(settings.Data, node);
         if (hasOwn && settings.Postgres is not null)
             throw new RaftConfigurationException("AddAkka sets a journal, which Raft uses too. Remove it, or Raft:Postgres.");

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors.Configuration;
+using Raft.Actors.Persistence.Clients;
 
 namespace Raft.Actors.Persistence.Plugins;
 
@@ -11,9 +12,11 @@ namespace Raft.Actors.Persistence.Plugins;
 internal sealed class ReplacedJournal(string plugin, IActorRef journal)
 {
     /// <summary>Returns the journal; null if the Raft journal is not the default.</summary>
-    public static ReplacedJournal? Of(ActorSystem system) => DefaultJournal.OfNodes(system.Settings.Config) is { } plugin
-        ? new(plugin, Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin))
-        : null;
+    public static ReplacedJournal? Of(ActorSystem system) =>
+        system.Settings.Config is var config && config.GetString(DefaultJournal.Key) == PersistenceGroups.Journal
+        && DefaultJournal.OfNodes(config) is { } plugin
+            ? new(plugin, Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin))
+            : null;
 
     /// <summary>Refuses the recovery of an actor that would miss events.</summary>
     /// <param name="persistenceId">The actor.</param>

@@ -7,8 +7,8 @@ using Akka.Persistence;
 namespace Raft.Actors.Configuration;
 
 /// <summary>
-/// A default journal that runs on Raft groups. Their nodes can't use it, so its key <c>node-journal</c> names the journal that
-/// would be the default without it.
+/// A default journal that the nodes can't use, such as one that runs on their groups. Its key <c>node-journal</c> names the
+/// journal that would be the default without it.
 /// </summary>
 /// <param name="plugin">The id of its plugin.</param>
 internal sealed class DefaultJournal(string plugin) : Setup
