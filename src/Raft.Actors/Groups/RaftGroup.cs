@@ -113,6 +113,7 @@ public sealed class RaftGroup : IRaftGroup
         IDiskProbe? disk,
         IActorRef? vacant)
     {
+        UnknownKeys.Refuse(system);
         RemotePort.Require(system);
         DefaultJournal.RequireDurable(system, settings);
         var journal = JournalSetup.JournalOf(system);

@@ -111,6 +111,7 @@ internal sealed class ServiceSettings
     public static ServiceSettings Read(IConfiguration configuration, string root, bool isComplete = true)
     {
         var read = new SectionReader(configuration, Section);
+        if (isComplete) StraySettings.RequireNoBackupKey(configuration);
         read.Warnings.AddRange(StraySettings.Warnings(configuration));
         return new(read, root, isComplete);
     }

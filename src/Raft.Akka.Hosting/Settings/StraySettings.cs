@@ -23,6 +23,14 @@ internal static class StraySettings
             throw new RaftConfigurationException(stray);
     }
 
+    /// <summary>Beside a service without backups, the key may be meant for <c>raft restore</c>.</summary>
+    /// <exception cref="RaftConfigurationException">The service would make its backups without the key.</exception>
+    public static void RequireNoBackupKey(IConfiguration configuration)
+    {
+        if (new SectionReader(configuration, ServiceSettings.Section).Text("Backup:To") is null) return;
+        foreach (var stray in Find(configuration, ["Backup:Key"])) throw new RaftConfigurationException(stray);
+    }
+
     /// <summary>Returns a warning for each that is set. A variable may be meant for <c>raft</c> in the same shell.</summary>
     public static IEnumerable<string> Warnings(IConfiguration configuration) => Find(
         configuration,

@@ -25,6 +25,8 @@ internal static class BackupEnvironment
         if (to is null && restores)
             throw new BadVariableException($"{RestoreIfEmpty} needs {To}, or a node without data would start empty.");
         if (to is null) return null;
+        if (variables.IsEmpty(Key))
+            throw new BadVariableException($"{Key} is empty, so backups would not be encrypted. Give it a value, or unset it.");
         Require(To, new RaftBackupOptions { To = to });
         if (key is not null) Require(Key, ForReading(to, variables));
         return backup =>

@@ -1,14 +1,22 @@
 using System.Collections;
-using System.Text.RegularExpressions;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
-using Raft.Programs.Logging;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
 
-/// <summary>The variables that the programs know, to warn of misspelled ones.</summary>
-internal static partial class KnownVariables
+/// <summary>The variables that the programs know. A misspelt one would leave its setting at the default.</summary>
+internal static class KnownVariables
 {
+    private const string ServiceHost = "_SERVICE_HOST";
+
+    /// <summary>What leader scripts and the commands of <c>raft lock</c> get, and what the compose files read.</summary>
+    private static readonly string[] OfScripts =
+    [
+        "RAFT_ROLE", "RAFT_TERM", "RAFT_LEADER_ID", "RAFT_LOCK_NAME", "RAFT_LOCK_KEY", "RAFT_LOCK_LEASE",
+        "RAFT_LOCK_FENCING_TOKEN", "RAFT_BIND", "RAFT_PORT", "RAFT_POSTGRES_PASSWORD",
+    ];
+
     /// <summary>The variables that are not settings of <see cref="RaftKeys"/>.</summary>
     public static IReadOnlyList<string> Named { get; } =
     [
@@ -25,25 +33,30 @@ internal static partial class KnownVariables
     /// <summary>All known variables.</summary>
     public static IEnumerable<string> All => Named.Concat(RaftKeys.All.Keys.Select(RaftKeys.VariableOf));
 
-    /// <summary>Warns of unknown variables of this process.</summary>
-    public static void WarnOfOthers()
+    /// <exception cref="BadVariableException">The process has a variable that was meant for it, and that nothing reads.</exception>
+    public static void RefuseOthers()
     {
-        var names = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(variable => (string)variable.Key);
-        foreach (var warning in Warnings(names)) ProgramLog.Warn(warning);
+        var set = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Where(variable => variable.Value is not "");
+        if (Problems([.. set.Select(variable => (string)variable.Key)]).FirstOrDefault() is { } why)
+            throw new BadVariableException(why);
     }
 
-    /// <summary>Returns a warning for each variable that resembles a known one but is not one.</summary>
-    public static IEnumerable<string> Warnings(IEnumerable<string> names) =>
+    /// <summary>Returns a sentence for each variable that begins with <c>RAFT_</c> and means nothing.</summary>
+    public static IEnumerable<string> Problems(string[] names) =>
         from name in names
         where name.StartsWith("RAFT_", StringComparison.OrdinalIgnoreCase)
-            && !IsOfKubernetes().IsMatch(name)
             && !All.Contains(name)
             && name != RaftKeys.VariableOf(Former.VolatileKey)
+            && !OfScripts.Contains(name)
+            && !IsOfKubernetes(name, names)
         let nearest = All.MinBy(known => Spelling.Distance(name.ToUpperInvariant(), known))
         orderby name
-        select $"Ignoring the unknown variable {name}. Did you mean {nearest}?";
+        select $"{name} is not a setting. Did you mean {nearest}? Otherwise remove it, or name it without RAFT_.";
 
-    /// <summary>Matches the variables that Kubernetes sets for a service with the name raft.</summary>
-    [GeneratedRegex(@"\ARAFT_(?:PORT|SERVICE)(?:_|\z)")]
-    private static partial Regex IsOfKubernetes();
+    /// <summary>For each service of a namespace, Kubernetes sets NAME_SERVICE_HOST, NAME_SERVICE_PORT… and NAME_PORT….</summary>
+    private static bool IsOfKubernetes(string name, string[] names) => names
+        .Where(other => other.EndsWith(ServiceHost, StringComparison.Ordinal))
+        .Select(other => other[..^ServiceHost.Length])
+        .Any(service => name.StartsWith($"{service}_SERVICE_", StringComparison.Ordinal)
+            || name.StartsWith($"{service}_PORT", StringComparison.Ordinal));
 }

@@ -21,6 +21,9 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     /// <summary>Returns the value of a variable as it is; null if it is not set or empty.</summary>
     public string? Verbatim(string variable) => read(variable) is { Length: > 0 } value ? value : null;
 
+    /// <summary>Returns whether a variable is set, but has no value.</summary>
+    public bool IsEmpty(string variable) => read(variable) is not null && this[variable] is null;
+
     /// <summary>Reads the path of a file or a folder; null if it is not set.</summary>
     /// <exception cref="BadVariableException">A shell should have expanded it.</exception>
     public string? Path(string variable)

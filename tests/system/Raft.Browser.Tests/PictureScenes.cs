@@ -62,7 +62,7 @@ public sealed class PictureScenes(Dashboard dashboard)
     [PictureFact]
     public async Task The_bank_and_its_actors()
     {
-        using var bank = new ServiceProcesses(Environment.GetEnvironmentVariable("RAFT_PICTURES_BANK")!);
+        using var bank = new ServiceProcesses(Environment.GetEnvironmentVariable("PICTURES_BANK")!);
         using var http = new HttpClient { BaseAddress = new Uri($"{bank.Urls[0]}/api/accounts/") };
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
         foreach (var url in bank.Urls) await ServiceProcesses.ReadyAsync(http, url, patience.Token);

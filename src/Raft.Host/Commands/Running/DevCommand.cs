@@ -47,7 +47,7 @@ internal static class DevCommand
     private static async Task<int> RunAsync(
         int nodes, string data, int port, Func<string, string?> environment, CancellationToken cancellationToken)
     {
-        KnownVariables.WarnOfOthers();
+        KnownVariables.RefuseOthers();
         var variables = new Variables(environment, ProgramLog.Warn);
         var options = Enumerable.Range(0, nodes).Select(i => Options(variables, data, i, port)).ToArray();
         using var telemetry = OtlpExport.Start(environment, options[0].Api.IsKeyValuePath);

@@ -49,7 +49,7 @@ internal static class GatewayCommand
 
     private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)
     {
-        KnownVariables.WarnOfOthers();
+        KnownVariables.RefuseOthers();
         var options = GatewayOptions.Read(environment);
         options = options with { Api = options.Api with { Logins = new Logins(TimeProvider.System) } };
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);

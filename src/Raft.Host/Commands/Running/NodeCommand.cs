@@ -92,7 +92,7 @@ internal static class NodeCommand
     private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)
     {
         NodePreloading.Begin(usesTls: !string.IsNullOrEmpty(environment("RAFT_CERTS")));
-        KnownVariables.WarnOfOthers();
+        KnownVariables.RefuseOthers();
         var options = NodeEnvironment.Read(environment);
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);

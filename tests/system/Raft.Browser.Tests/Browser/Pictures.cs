@@ -3,13 +3,13 @@ using Xunit;
 
 namespace Raft.Browser.Tests.Browser;
 
-/// <summary>Takes pictures for the documentation if <c>RAFT_PICTURES</c> names a folder, as in <c>./dev pictures</c>.</summary>
+/// <summary>Takes pictures for the documentation if <c>PICTURES</c> names a folder, as in <c>./dev pictures</c>.</summary>
 internal static class Pictures
 {
     /// <summary>The trait of the tests that take pictures.</summary>
     public const string Trait = "Pictures";
 
-    public static readonly string? Folder = Environment.GetEnvironmentVariable("RAFT_PICTURES");
+    public static readonly string? Folder = Environment.GetEnvironmentVariable("PICTURES");
 
     /// <summary>Takes a picture of the window, or of one part of the page.</summary>
     public static async Task TakeAsync(IPage page, string name, string? part = null)

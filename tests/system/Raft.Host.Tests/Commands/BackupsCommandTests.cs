@@ -50,6 +50,8 @@ public sealed class BackupsCommandTests : IDisposable
     [Theory]
     [InlineData("RAFT_BACKUP_KEEP", "7")]
     [InlineData("RAFT_BACKUP_KEY", "secret")]
+    [InlineData("RAFT_BACKUP_KEY", "")]
+    [InlineData("RAFT_BACKUP_KEY", "\"\"")]
     [InlineData("RAFT_BACKUP_TO", "data/backups")]
     [InlineData("RAFT_BACKUP_TO", "s3:/secret")]
     [InlineData("RAFT_BACKUP_TO", "")]

@@ -82,7 +82,7 @@ public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedN
         var variables = new Variables(name => name == "RAFT_VOLATILE" ? "on" : null);
 
         Assert.Equal("raft.volatile = \"on\"\n", RaftKeys.Overrides(variables));
-        Assert.Empty(KnownVariables.Warnings(["RAFT_VOLATILE"]));
+        Assert.Empty(KnownVariables.Problems(["RAFT_VOLATILE"]));
     }
 
     [Theory]

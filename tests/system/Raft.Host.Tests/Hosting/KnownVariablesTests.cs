@@ -11,18 +11,19 @@ public sealed class KnownVariablesTests
     [InlineData("RAFT_MEMBER", "RAFT_MEMBERS")]
     [InlineData("RAFT_LEASE_READ", "RAFT_LEASE_READS")]
     [InlineData("raft_data", "RAFT_DATA")]
-    public void A_variable_that_means_nothing_is_told_with_the_nearest_one(string name, string nearest) =>
-        Assert.Equal(
-            $"Ignoring the unknown variable {name}. Did you mean {nearest}?",
-            Assert.Single(KnownVariables.Warnings([name, "PATH"])));
+    [InlineData("RAFT_HTTP_PORT", "RAFT_HTTP_HOSTS")]
+    public void A_variable_that_means_nothing_is_told_with_the_nearest_one(string name, string nearest) => Assert.StartsWith(
+        $"{name} is not a setting. Did you mean {nearest}?",
+        Assert.Single(KnownVariables.Problems([name, "PATH", "RAFT_SERVICE_HOST"])),
+        StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("RAFT_DATA")]
-    [InlineData("RAFT_CLIENT_REQUEST_TIMEOUT")]
-    [InlineData("RAFT_PORT_8080_TCP")]
-    [InlineData("RAFT_SERVICE_HOST")]
-    [InlineData("CRAFT_X")]
-    public void Known_ones_and_those_of_Kubernetes_are_not_told(string name) => Assert.Empty(KnownVariables.Warnings([name]));
+    [InlineData("RAFT_DATA RAFT_CLIENT_REQUEST_TIMEOUT CRAFT_X")]
+    [InlineData("RAFT_SERVICE_HOST RAFT_SERVICE_PORT_HTTPS RAFT_PORT RAFT_PORT_8080_TCP")]
+    [InlineData("RAFT_GATEWAY_SERVICE_HOST RAFT_GATEWAY_SERVICE_PORT RAFT_GATEWAY_PORT RAFT_GATEWAY_PORT_80_TCP_ADDR")]
+    [InlineData("RAFT_ROLE RAFT_LOCK_FENCING_TOKEN RAFT_BIND")]
+    public void Known_ones_and_those_of_Kubernetes_and_of_scripts_pass(string names) =>
+        Assert.Empty(KnownVariables.Problems(names.Split(' ')));
 
     [Fact]
     public void A_key_is_overridden_by_its_variable_whatever_it_holds() =>

@@ -93,11 +93,14 @@ public class BadStartTests
 
     [Fact]
     [Trait(Lane.Name, Lane.CI)]
-    public async Task A_variable_that_means_nothing_is_warned_of_and_nothing_else()
+    public async Task A_variable_that_means_nothing_ends_with_code_2_unless_it_is_empty()
     {
         using var data = new TempFolder();
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], Node(data, ("RAFT_LEASE_READ", "on")));
-        Assert.Contains("Did you mean RAFT_LEASE_READS?", node.Output, StringComparison.Ordinal);
+        var (code, said) = await RaftProcess.RunAsync(["node"], Node(data, ("RAFT_LEASE_READ", "on")));
+        Assert.Equal(BadUsage, code);
+        Assert.Contains("Did you mean RAFT_LEASE_READS?", said, StringComparison.Ordinal);
+
+        await using var node = await RaftProcess.StartAsync("listens on", ["node"], Node(data, ("RAFT_LEASE_READ", "")));
         await ExpectAsync(Failed, "Another node is probably running on it.", ["node"], Node(data));
         Assert.Equal(0, await node.SignalAsync("TERM"));
     }

@@ -106,6 +106,18 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void The_key_of_the_raft_program_is_refused_if_the_service_would_make_plain_backups()
+    {
+        static ServiceSettings Read(params string[] more) =>
+            ServiceSettings.Read(new ConfigurationBuilder().AddCommandLine(["--RAFT_BACKUP_KEY=k", .. more]).Build(), "/app");
+
+        var refusal = Assert.Throws<RaftConfigurationException>(() => Read("--Raft:Backup:To=/backups"));
+
+        Assert.Contains("Set Raft:Backup:Key", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(Read().Warnings);
+    }
+
+    [Fact]
     public void An_option_without_a_value_is_refused() =>
         Assert.Throws<RaftConfigurationException>(() => StraySettings.RequireWholeOptions(["--Raft:Api:IssueTokens"]));
 

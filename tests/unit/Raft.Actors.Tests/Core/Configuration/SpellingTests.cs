@@ -64,13 +64,13 @@ public sealed class SpellingTests
     }
 
     [Theory]
-    [InlineData("raft.max-session = 777", "raft.max-session. Did you mean raft.max-sessions?")]
+    [InlineData("raft.max-session = 777", "raft.max-session is not a setting. Did you mean raft.max-sessions?")]
     [InlineData("raft.client.requestTimeout = 1s", "Did you mean raft.client.request-timeout?")]
     [InlineData("raft.groups.orders.prevote = on", "Did you mean raft.groups.orders.pre-vote?")]
-    [InlineData("akka { raft.join = on }", "The section raft belongs beside akka")]
-    public void A_key_that_nothing_reads_is_warned_of(string hocon, string expected) => Assert.Contains(
+    [InlineData("akka { raft.join = on }", "Move the section raft out of akka")]
+    public void A_key_that_nothing_reads_is_named(string hocon, string expected) => Assert.Contains(
         expected,
-        Assert.Single(SettingWarnings.OfUnknownKeys(ConfigurationFactory.ParseString(hocon).WithFallback(RaftConfig.Reference))),
+        Assert.Single(UnknownKeys.In(ConfigurationFactory.ParseString(hocon).WithFallback(RaftConfig.Reference))),
         StringComparison.Ordinal);
 
     [Fact]

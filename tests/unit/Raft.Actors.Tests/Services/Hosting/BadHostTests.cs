@@ -82,6 +82,11 @@ public sealed class BadHostTests
         "raft.groups contains ordres, but WithRaft names orders: correct the name, or remove the section.");
 
     [Fact]
+    public Task A_key_that_nothing_reads_is_refused() => Refused(
+        Orders(_ => { }) + (akka => akka.AddHocon("raft.placment = on", HoconAddMode.Append)),
+        "raft.placment is not a setting. Did you mean raft.placement? Otherwise remove it.");
+
+    [Fact]
     public Task An_address_at_which_the_others_could_not_reach_the_node_is_refused() => Refused(
         Orders(_ => { }) + (akka => akka.WithRemoting("127.0.0.1", 0)), "the others could not reach it.");
 
