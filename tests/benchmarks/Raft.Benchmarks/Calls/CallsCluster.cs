@@ -13,18 +13,20 @@ internal sealed class CallsCluster(string name, IEnumerable<WorkerProcess> worke
 
     /// <summary>Returns what starts the processes with new data, and creates the actors.</summary>
     /// <param name="name">The name in the table. Any other than <see cref="GrainService.Name"/> runs replicated actors.</param>
+    /// <param name="build">The libraries.</param>
     /// <param name="nodes">The number of processes.</param>
     /// <param name="workloads">The workloads. If there are several, the name of a load chooses one.</param>
-    public static Start<CallsCluster> Of(string name, int nodes, params CallWorkload[] workloads) => async (data, token) =>
+    public static Start<CallsCluster> Of(
+        string name, Build build, int nodes, params CallWorkload[] workloads) => async (data, token) =>
     {
         // Each silo keeps up to 100 connections, and the server's default is 100 in all.
         var server = name == GrainService.Name ? await StartServerAsync("max_connections=320") : null;
         var store = server is null ? data : await server.CreateDatabaseAsync();
         if (server is not null) await OrleansTables.CreateAsync(store, CancellationToken.None);
-        var port = RaftProcess.FreePorts(2 * nodes);
+        var (port, program) = (RaftProcess.FreePorts(2 * nodes), build.Benchmark(data));
         var workers = Enumerable.Range(0, nodes).Select(
-            i => WorkerProcess.AsWebProject(limit: null, CallsNode.Name, name, store, $"{i}", $"{nodes}", $"{port}"));
-        var cluster = new CallsCluster(name, workers, workloads) { Server = server };
+            i => WorkerProcess.AsWebProject(program, limit: null, CallsNode.Name, name, store, $"{i}", $"{nodes}", $"{port}"));
+        var cluster = new CallsCluster(build.NameOf(name), workers, workloads) { Server = server };
         await cluster.OrKillAsync(cluster.FillAsync(token));
         return cluster;
     };

@@ -13,16 +13,17 @@ internal static class CallsCommands
 
     public static Command Calls()
     {
-        var (workloads, callers) = (Workloads(), Callers());
+        var (workloads, callers, builds) = (Workloads(), Callers(), Build.Option());
         var roundTrip = NumberOption.Create(
             "--round-trip", "Milliseconds added to each round trip, in a new network namespace; needs root and ip.", 0, 0, 20);
         var alone = new Option<bool>("--alone") { Description = "Leave out Orleans." };
         var command = new Command(
             "calls",
             "Queries, calls between actors and SmallBank on three processes of the README's program, and on three silos of "
-            + "Orleans with PostgreSQL, which must be installed. All data is in the temporary folder, which must be on a disk.")
+            + "Orleans with PostgreSQL, which must be installed. All data is in the temporary folder, which must be on a disk. "
+            + "Several builds are compared with each other instead of with Orleans.")
         {
-            workloads, callers, roundTrip, alone, NetworkNamespace.Entered,
+            workloads, callers, roundTrip, alone, builds, NetworkNamespace.Entered,
         };
         return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 120, Path.GetTempPath(), Rounds);
 
@@ -39,9 +40,10 @@ internal static class CallsCommands
 
             if (delay > TimeSpan.Zero) await NetworkNamespace.DelayLoopbackAsync(delay);
             var chosen = parsed.GetValue(workloads)!;
-            string[] systems = parsed.GetValue(alone) ? [ActorService.Name] : [GrainService.Name, ActorService.Name];
+            var systems = parsed.GetValue(builds)!.Select(build => (ActorService.Name, Build: build)).ToList();
+            if (systems.Count == 1 && !parsed.GetValue(alone)) systems.Insert(0, (GrainService.Name, Build.Own));
             await Comparison(options, [.. chosen.SelectMany(workload => Load.Of(workload.Name, parsed.GetValue(callers)!))])
-                .RunAsync([.. systems.Select(system => CallsCluster.Of(system, ServiceHost.Count, chosen))], token);
+                .RunAsync([.. systems.Select(one => CallsCluster.Of(one.Name, one.Build, ServiceHost.Count, chosen))], token);
         }
     }
 
@@ -57,7 +59,7 @@ internal static class CallsCommands
 
         Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token) =>
             Comparison(options, Load.Of("one key", parsed.GetValue(callers)!))
-                .RunAsync([.. CallWorkload.OfOneNode.Select(one => CallsCluster.Of(one.Name, nodes: 1, one))], token);
+                .RunAsync([.. CallWorkload.OfOneNode.Select(one => CallsCluster.Of(one.Name, Build.Own, nodes: 1, one))], token);
     }
 
     private static ClusterComparison<CallsCluster> Comparison(ComparisonOptions options, Load[] loads) => new(options, loads)

@@ -49,10 +49,14 @@ internal sealed class WorkerProcess : IAsyncDisposable
     /// <summary>Starts a process with the settings of the runtime that a new web project has.</summary>
     /// <param name="limit">The limit on its memory; null for none.</param>
     /// <param name="args">The command and its arguments.</param>
-    public static WorkerProcess AsWebProject(MemoryLimit? limit, params string[] args)
+    public static WorkerProcess AsWebProject(MemoryLimit? limit, params string[] args) =>
+        AsWebProject(Build.Own.Benchmark(data: ""), limit, args);
+
+    /// <summary>The same with what <see cref="Build.Benchmark"/> returned.</summary>
+    public static WorkerProcess AsWebProject(string program, MemoryLimit? limit, params string[] args)
     {
         var settings = Path.Combine(AppContext.BaseDirectory, "Processes", "web.runtimeconfig.json");
-        return new(limit?.Launcher ?? [], ["exec", "--runtimeconfig", settings, Build.Own.Benchmark(data: ""), .. args], []);
+        return new(limit?.Launcher ?? [], ["exec", "--runtimeconfig", settings, program, .. args], []);
     }
 
     /// <summary>Starts a process with the libraries of a build, and the settings of the runtime that its raft has.</summary>
