@@ -76,6 +76,9 @@ internal static partial class ActorLog
         + "discarded. {Why}")]
     public static partial void Parked(ILogger log, string actor, string message, int attempts, string why);
 
+    [LoggerMessage(74, LogLevel.Warning, "{Actor} has refused {Message}, which is kept until it is resent or discarded. {Why}")]
+    public static partial void Refused(ILogger log, string actor, string message, string why);
+
     [LoggerMessage(72, LogLevel.Warning, "Messages of {Group} wait for a build that can handle them. {Why}")]
     public static partial void MessagesWait(ILogger log, string group, string why);
 

@@ -9,7 +9,7 @@ public sealed record RetryPolicy
 {
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
-    /// <summary>One failure ends the message, as a refusal does.</summary>
+    /// <summary>One failure ends the message.</summary>
     public static RetryPolicy Never { get; } = new() { MaxAttempts = 1, Parks = false };
 
     /// <summary>How often the handler may fail for one message, from 1. Default 20.</summary>
@@ -23,7 +23,7 @@ public sealed record RetryPolicy
 
     /// <summary>
     /// Whether the message is parked after its last attempt, until an operator resends or discards it. Otherwise it ends as if it
-    /// had been refused. Default true.
+    /// had been discarded. A refused message is kept in any case. Default true.
     /// </summary>
     public bool Parks { get; init; } = true;
 

@@ -23,7 +23,7 @@ internal sealed record FailedMessageAnswer(
     [property: Description("The receiver's kind.")] string Kind,
     [property: Description("The receiver's name.")] string Name,
     [property: Description("The name of the command.")] string Message,
-    [property: Description("`retrying`, `waiting` for another build, or `parked`.")] string Status,
+    [property: Description("`retrying`, `waiting` for another build, `parked` or `refused`.")] string Status,
     [property: Description("Why the last attempt failed.")] string Error,
     [property: Description("The command as the codec wrote it, by default JSON; null if it is not UTF-8.")] string? Content,
     [property: Description("The command in base64 if it is not UTF-8; otherwise null.")] byte[]? ContentBytes,
@@ -31,7 +31,7 @@ internal sealed record FailedMessageAnswer(
     [property: Description("The name of the reminder; null for the message of an actor.")] string? Reminder,
     [property: Description("How often the handler has failed since the message was last resent.")] int Attempts,
     [property: Description("When the first attempt failed.")] DateTimeOffset FailedSince,
-    [property: Description("Null if it is parked, or is tried as soon as possible.")] DateTimeOffset? NextAttempt,
+    [property: Description("Null if it waits for an operator, or is tried at once.")] DateTimeOffset? NextAttempt,
     [property: Description("The number of later messages of its sender that wait for it.")] int Behind)
 {
     /// <summary>The statuses by their names in the API.</summary>
@@ -66,11 +66,13 @@ internal sealed record FailedMessageCountsAnswer(
     long Retrying,
     [property: Description("Those that wait for a build that knows their type and can read the state.")] long Waiting,
     [property: Description("Those that wait for an operator.")] long Parked,
-    [property: Description("Those that wait for an earlier one of their sender.")] long Behind)
+    [property: Description("Those that wait for an earlier one of their sender.")] long Behind,
+    [property: Description("Those that were refused, and that no sender got back.")] long Refused = 0)
 {
     /// <returns>Null if there are none.</returns>
-    public static FailedMessageCountsAnswer? Of(FailedMessageCounts counts) =>
-        counts is (0, 0, 0, 0) ? null : new(counts.Retrying, counts.Waiting, counts.Parked, counts.Behind);
+    public static FailedMessageCountsAnswer? Of(FailedMessageCounts counts) => counts is (0, 0, 0, 0) { Refused: 0 }
+        ? null
+        : new(counts.Retrying, counts.Waiting, counts.Parked, counts.Behind, counts.Refused);
 }
 
 /// <summary>The result of resending or discarding messages.</summary>

@@ -44,8 +44,8 @@ internal static class ActorFindings
         else if (failed.Length == 0) yield return Messages.Ok("No actor has a failed message.");
         if (overview.AwaitingUpgrade.Count == 0) yield break;
         yield return new Topic("upgrade").Note(
-            "There are no indexes, projections or stored collections until all members run this release and have responded. "
-            + "With a member from before release 0.4, failed messages are not parked either, nor stored types recorded.",
+            "Until all members run this release and have responded, refused messages are listed as parked, and an earlier leader "
+            + "drops them. With a member from before release 0.5, there are no indexes, projections or stored collections.",
             "Finish the rolling update, and start the members that are down.") with
         {
             Groups = overview.AwaitingUpgrade,
@@ -70,6 +70,10 @@ internal static class ActorFindings
             yield return Messages.Warning(
                 Has(parked, "parked after the last attempt") + held,
                 "Read the errors with raft messages --status parked. Remove their cause, then use raft messages resend.");
+        if (kind.FailedMessages.Refused > 0)
+            yield return Messages.Warning(
+                Has(kind.FailedMessages.Refused, "refused, which no sender got back"),
+                "Read the reasons with raft messages --status refused. Remove their cause, then use raft messages resend.");
         if (waiting > 0)
             yield return Messages.Warning(
                 Has(waiting, "waiting for a build that knows the type and can read the state") + (parked > 0 ? "" : held),

@@ -13,7 +13,7 @@ internal static class FailedMessageDocument
     private const string Position = "GgtBY2NvdW50L2FhYSILQWNjb3VudC9ib2I";
     private const string Resending = "A message gets all attempts of its policy again. The response does not wait for them.";
 
-    private const string Discarding = "A message ends as if it was refused: its sender gets its `ifRefused`, and the messages "
+    private const string Discarding = "A message ends without being handled: its sender gets its `ifRefused`, and the messages "
         + "behind it go on. This can't be undone.";
 
     public static RouteDocument List => new("listMessages", Tag, "List the messages and reminders that actors could not handle")

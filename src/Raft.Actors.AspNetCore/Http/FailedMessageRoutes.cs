@@ -32,7 +32,7 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
         return FailedMessageAnswer.Statuses.TryGetValue(status, out var known)
             ? filter with { Status = known }
             : throw RequestProblemException.BadRequest(
-                "Invalid status", $"status is '{status}'; it must be retrying, waiting or parked.");
+                "Invalid status", $"status is '{status}'; it must be retrying, waiting, parked or refused.");
     }
 
     private static int LimitOf(HttpRequest request) =>

@@ -15,7 +15,8 @@ internal static class KindsText
     private static readonly string[] CallHeadings =
         ["KIND", "CALLS", "#DONE", "#REFUSED", "#FAILED", "#UNANSWERED", "#MEDIAN", "#99 %"];
 
-    private static readonly string[] FailedHeadings = ["FAILED MESSAGES", "#RETRYING", "#WAITING", "#PARKED", "#BEHIND"];
+    private static readonly string[] FailedHeadings =
+        ["FAILED MESSAGES", "#RETRYING", "#WAITING", "#PARKED", "#BEHIND", "#REFUSED"];
     private static readonly string[] BusyHeadings = ["BUSIEST", "NAME", "GROUP", "#COMMANDS/MIN"];
     private static readonly string[] ActorHeadings = ["NAME", "GROUP", "#BYTES"];
     private static readonly string[] CommandHeadings = ["#INDEX", "#AGO", "COMMAND", "FROM", "OUTCOME"];
@@ -104,7 +105,7 @@ internal static class KindsText
             let failed = kind.FailedMessages
             where failed is not null
             select new TableRow(
-                Tone.Warning, kind.Kind, failed.Retrying, failed.Waiting, failed.Parked, failed.Behind));
+                Tone.Warning, kind.Kind, failed.Retrying, failed.Waiting, failed.Parked, failed.Behind, failed.Refused));
     }
 
     private static TableRow Row(string kind, string type, CallsAnswer calls) => new(

@@ -30,7 +30,7 @@ internal static class MessagesText
         Terminal.WriteLine(
             output,
             Terminal.Printable($"{message.Kind} {message.Name}: {message.Message} from {from}"),
-            message.Status == "parked" ? Tone.Warning : Tone.Plain);
+            message.Status is "parked" or "refused" ? Tone.Warning : Tone.Plain);
         Line("id", $"{message.Id}");
         Line("status", StatusOf(message));
         Line("error", message.Error);

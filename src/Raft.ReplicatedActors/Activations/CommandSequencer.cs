@@ -341,7 +341,7 @@ internal sealed class CommandSequencer
         }
 
         transaction?.End(job);
-        if (job.MayBeRetried && !job.Outcome.IsFinal()) _writer.OnLost(job);
+        if (job.MayBeRetried && !job.IsLastAttempt) _writer.OnLost(job);
         if (_keeper.Review(job) is { } why)
         {
             GiveUp(job, why);

@@ -20,6 +20,7 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
         else if (store.Calls.FindByContent(call) is { } moved) job.ConcludeUnnoted(moved);
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);
+        else if (call.HasRefusal) job.Conclude(Outcomes.Refused(call.Refusal), isHandled: true);
         else if (job.IsBehind = keeper.IsBehind(job)) job.Conclude(Outcomes.Done(default), isHandled: true);
         else if (keeper.WouldOvertake(job)) job.Conclude(Outcomes.Behind(), isHandled: true);
         else if (call.IfExists && job.Before is null) job.Conclude(Outcomes.Done(default), isHandled: true);

@@ -25,7 +25,7 @@ public sealed record FailedMessage(
     /// <summary>When the first attempt failed.</summary>
     public DateTimeOffset FailedSince { get; init; }
 
-    /// <summary>When it is tried again; null if it is parked, or is tried as soon as possible.</summary>
+    /// <summary>When it is tried again; null if it is parked or refused, or is tried as soon as possible.</summary>
     public DateTimeOffset? NextAttempt { get; init; }
 
     /// <summary>The number of later messages of its sender that wait for it.</summary>
@@ -62,6 +62,12 @@ public enum FailedMessageStatus
 
     /// <summary>Its last attempt has failed. It stays until an operator resends or discards it.</summary>
     Parked = InboxStatus.Parked,
+
+    /// <summary>
+    /// Its handler or a filter has refused it, and it has no <c>ifRefused</c>. It stays until an operator resends or discards it,
+    /// and holds up no other message.
+    /// </summary>
+    Refused = InboxStatus.Refused,
 }
 
 /// <summary>Which failed messages to list, resend or discard.</summary>
@@ -98,9 +104,15 @@ public sealed record ResolvedMessages(int Count, string? Next);
 /// <param name="Behind">The messages that wait for one of those, because it is an earlier one of their sender.</param>
 public sealed record FailedMessageCounts(long Retrying, long Waiting, long Parked, long Behind)
 {
+    /// <summary>See <see cref="FailedMessageStatus.Refused"/>.</summary>
+    public long Refused { get; init; }
+
     internal static FailedMessageCounts Of(InboxCounts[] groups) => new(
         groups.Sum(one => one.Retrying),
         groups.Sum(one => one.Waiting),
         groups.Sum(one => one.Parked),
-        groups.Sum(one => one.Queued));
+        groups.Sum(one => one.Queued))
+    {
+        Refused = groups.Sum(one => one.Refused),
+    };
 }

@@ -83,7 +83,7 @@ public sealed class FailedMessages
         ResolveAsync(kind, name, id, discards: false, cancellationToken);
 
     /// <summary>
-    /// Ends a message for good, as a refusal would: its sender gets its <c>ifRefused</c>, and the messages behind it go on.
+    /// Ends a message for good: its sender gets its <c>ifRefused</c>, and the messages behind it go on.
     /// </summary>
     /// <inheritdoc cref="ResendAsync" path="/*[not(self::summary)]"/>
     public Task<bool> DiscardAsync(string kind, string name, Guid id, CancellationToken cancellationToken = default) =>
@@ -102,7 +102,8 @@ public sealed class FailedMessages
         ResolveAllAsync(filter, after, limit, discards: false, cancellationToken);
 
     /// <summary>
-    /// Discards the messages that a filter lists, a page at a time. Those behind them go on, and are kept if they fail too.
+    /// Discards the messages that a filter lists, a page at a time. Those behind them go on, and are kept if they fail too. The
+    /// filter needs a status.
     /// </summary>
     /// <inheritdoc cref="ResendAllAsync" path="/*[not(self::summary)]"/>
     public Task<ResolvedMessages> DiscardAllAsync(
@@ -113,7 +114,7 @@ public sealed class FailedMessages
     {
         if (filter is { Kind: null, Name: not null }) throw new ArgumentException("A name needs a kind.", nameof(filter));
         if (filter.Status is { } given && !Enum.IsDefined(given))
-            throw new ArgumentException($"The status is {given}; use Retrying, Waiting, Parked or null.", nameof(filter));
+            throw new ArgumentException($"The status is {given}; use a FailedMessageStatus or null.", nameof(filter));
         var position = PositionIn(after);
         var list = new ListInboxes
         {
@@ -202,6 +203,9 @@ public sealed class FailedMessages
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         if (filter.Kind is { } kind) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        if (discards && filter.Status is null)
+            throw new ArgumentException(
+                "Set the filter's Status, such as Parked: retrying and waiting messages may yet succeed.", nameof(filter));
         var done = new ResolvedMessages(Count: 0, after);
         while (done.Next is { } next && limit > 0)
         {

@@ -22,4 +22,5 @@ internal static class ActorTables
     public const int FirstIds = 70;
     public const int Indexes = 71;
     public const int ChangeOrder = 72;
+    public const int RefusedSizes = 73;
 }

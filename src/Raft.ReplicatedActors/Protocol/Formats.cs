@@ -12,5 +12,8 @@ internal static class Formats
     /// <summary>The group keeps indexes, feeds of changes, and collections by row.</summary>
     public const int Rows = 2;
 
-    public const int Latest = Rows;
+    /// <summary>Refused messages have a status of their own. In an earlier format they are parked.</summary>
+    public const int Refusals = 3;
+
+    public const int Latest = Refusals;
 }

@@ -14,7 +14,10 @@ internal static class Lanes
     public static string Of(Call call) =>
         call.Reminder.Length > 0 ? OfReminder(call.Reminder)
         : call.Sender.Length > 0 ? call.Sender
-        : Convert.ToHexStringLower(call.Effect.Span);
+        : Apart(call);
+
+    /// <summary>Returns a lane that a message has to itself, so that it holds up no other.</summary>
+    public static string Apart(Call call) => Convert.ToHexStringLower(call.Effect.Span);
 
     public static string OfReminder(string name) => NoActor + name;
 

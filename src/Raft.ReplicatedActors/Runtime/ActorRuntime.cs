@@ -218,6 +218,8 @@ internal sealed class ActorRuntime : ISetHost
             if (kept.Status == InboxStatus.Waiting) onWaiting(kept.Error);
             if (kept.Status == InboxStatus.Parked)
                 ActorLog.Parked(Log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Failures, kept.Error);
+            if (kept.Status == InboxStatus.Refused)
+                ActorLog.Refused(Log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Error);
         };
     }
 }

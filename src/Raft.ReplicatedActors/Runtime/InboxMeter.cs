@@ -44,7 +44,7 @@ internal sealed class InboxMeter : IDisposable
         from one in new (InboxStatus Status, long Count)[]
         {
             (InboxStatus.Retrying, counts.Retrying), (InboxStatus.Waiting, counts.Waiting),
-            (InboxStatus.Parked, counts.Parked), (InboxStatus.Queued, counts.Queued),
+            (InboxStatus.Parked, counts.Parked), (InboxStatus.Refused, counts.Refused), (InboxStatus.Queued, counts.Queued),
         }
         select new Measurement<long>(one.Count, TagsOf(@group.Key, counts.Kind, one.Status));
 
@@ -58,6 +58,7 @@ internal sealed class InboxMeter : IDisposable
             InboxStatus.Retrying => "retrying",
             InboxStatus.Waiting => "waiting",
             InboxStatus.Parked => "parked",
+            InboxStatus.Refused => "refused",
             _ => "behind",
         }),
     ];

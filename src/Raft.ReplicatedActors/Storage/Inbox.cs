@@ -23,15 +23,15 @@ internal readonly struct Inbox(InboxRows rows, string actor, (long Count, long B
 
     public long Bytes => size.Bytes;
 
-    public IEnumerable<string> Lanes => Count == 0 ? [] : rows.LanesOf(actor);
+    public long RefusedCount => Count == 0 ? 0 : rows.RefusedOf(actor).Count;
 
-    /// <summary>The lanes whose first message is not parked, by the date of its next attempt.</summary>
+    /// <summary>The lanes whose first message will be tried, by the date of its next attempt.</summary>
     public IEnumerable<(long Due, string Lane)> Due => Count == 0 ? [] : rows.DueOf(actor);
 
     public IEnumerable<InboxMessage> All => Count == 0 ? [] : rows.All(actor);
 
     /// <summary>The first message of each lane.</summary>
-    public IEnumerable<InboxMessage> Firsts => Lanes.Select(FirstOf)!;
+    public IEnumerable<InboxMessage> Firsts => LanesFrom("").Select(FirstOf)!;
 
     /// <summary>Returns the command for another attempt.</summary>
     public static Call CallOf(InboxMessage message) => Call.Parser.ParseFrom(message.Call);
@@ -41,9 +41,17 @@ internal readonly struct Inbox(InboxRows rows, string actor, (long Count, long B
     /// <summary>Returns the first message of a lane; null if the lane is empty.</summary>
     public InboxMessage? FirstOf(string lane) => Count == 0 ? null : rows.FirstOf(actor, lane);
 
+    public IEnumerable<string> LanesFrom(string first) => Count == 0 ? [] : rows.LanesOf(actor, first);
+
     public int CountIn(string lane) => Count == 0 ? 0 : rows.CountIn(actor, lane);
 
-    /// <summary>A lane that is in use gets only half of the room, so that one sender can't shut out the others.</summary>
-    public bool HasRoomIn(string lane) => (CountIn(lane) > 0 ? 2 : 1) is var share
-        && Count < MaxCount / share && Bytes < MaxBytes / share;
+    /// <summary>
+    /// A lane that is in use gets only half of the room, so that one sender can't shut out the others. Refused messages take
+    /// none, for the same reason: only the quota limits them.
+    /// </summary>
+    public bool HasRoomIn(string lane)
+    {
+        var (share, refused) = (CountIn(lane) > 0 ? 2 : 1, rows.RefusedOf(actor));
+        return Count - refused.Count < MaxCount / share && Bytes - refused.Bytes < MaxBytes / share;
+    }
 }

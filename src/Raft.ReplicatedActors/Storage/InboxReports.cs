@@ -28,8 +28,9 @@ internal static class InboxReports
         from key in inboxes.KeysFrom(string.CompareOrdinal(list.AfterKey, list.Prefix) > 0 ? list.AfterKey : list.Prefix)
             .TakeWhile(key => list.IsExact ? key == list.Prefix : key.StartsWith(list.Prefix, StringComparison.Ordinal))
         let inbox = inboxes.Of(key)
-        from lane in inbox.Lanes
-        where key != list.AfterKey || string.CompareOrdinal(lane, list.AfterLane) > 0
+        where !list.HasStatus || inbox.RefusedCount != (list.Status == InboxStatus.Refused ? 0 : inbox.Count)
+        from lane in inbox.LanesFrom(key == list.AfterKey ? list.AfterLane : "")
+        where key != list.AfterKey || lane != list.AfterLane
         let first = inbox.FirstOf(lane)!
         where first.Status != InboxStatus.Queued && (!list.HasStatus || first.Status == list.Status)
         select new FailedInGroup { Key = key, Message = WithContentOnly(first), Behind = inbox.CountIn(lane) - 1 };

@@ -25,10 +25,13 @@ internal sealed class InboxRows(StateTables tables)
     private readonly StoredMap<Stored> _messages = tables.Add(ActorTables.Messages, MessageRows);
     private readonly StoredMap<(long Count, long Bytes)> _sizes = tables.Add(ActorTables.Inboxes, SizeRows);
 
+    /// <summary>The part of those sizes that refused messages have.</summary>
+    private readonly StoredMap<(long Count, long Bytes)> _refused = tables.Add(ActorTables.RefusedSizes, SizeRows);
+
     /// <summary>The number of messages by actor and lane.</summary>
     private readonly StoredMap<long> _lanes = tables.Add(ActorTables.Lanes, RowFormats.Number);
 
-    /// <summary>The lanes whose first message is not parked, by actor and the date of its next attempt.</summary>
+    /// <summary>The lanes whose first message will be tried, by actor and the date of its next attempt.</summary>
     private readonly StoredMap<bool> _due = tables.Add(ActorTables.DueLanes, RowFormats.None);
 
     /// <summary>The lanes by actor and the id of their first message, which is all that an operator's order names.</summary>
@@ -36,11 +39,17 @@ internal sealed class InboxRows(StateTables tables)
 
     public (long Count, long Bytes) SizeOf(string actor) => _sizes.Find(actor) ?? default;
 
+    public (long Count, long Bytes) RefusedOf(string actor) => _refused.Find(actor) ?? default;
+
     public IEnumerable<string> ActorsFrom(string first) => _sizes.KeysIn(new KeyRange(first));
 
     public int CountIn(string actor, string lane) => (int)(_lanes.Find(RowKey.Of(actor) + lane) ?? 0);
 
-    public IEnumerable<string> LanesOf(string actor) => KeysAfter(_lanes, RowKey.Of(actor));
+    public IEnumerable<string> LanesOf(string actor, string first)
+    {
+        var prefix = RowKey.Of(actor);
+        return _lanes.KeysIn(KeyRange.WithPrefix(prefix) with { First = prefix + first }).Select(key => key[prefix.Length..]);
+    }
 
     public IEnumerable<(long Due, string Lane)> DueOf(string actor) =>
         KeysAfter(_due, RowKey.Of(actor)).Select(key => (RowKey.NumberIn(key), key[RowKey.NumberLength..]));
@@ -110,6 +119,13 @@ internal sealed class InboxRows(StateTables tables)
     private static IEnumerable<string> KeysAfter<TValue>(StoredMap<TValue> table, string prefix)
         where TValue : struct => table.KeysIn(KeyRange.WithPrefix(prefix)).Select(key => key[prefix.Length..]);
 
+    private static void Grow(StoredMap<(long Count, long Bytes)> sizes, string actor, int sign, InboxMessage message)
+    {
+        var (count, bytes) = sizes.Find(actor) ?? default;
+        if (count + sign == 0) sizes.Remove(actor);
+        else sizes.Set(actor, (count + sign, bytes + (sign * Inbox.BytesOf(message))));
+    }
+
     private void Put(string key, string actor, InboxMessage message)
     {
         _messages.Set(key, new Stored(new StoredActor { Key = actor, Inbox = new StoredInbox { Messages = { message } } }));
@@ -118,16 +134,15 @@ internal sealed class InboxRows(StateTables tables)
 
     private void Grow(string actor, int sign, InboxMessage message)
     {
-        var (count, bytes) = SizeOf(actor);
-        if (count + sign == 0) _sizes.Remove(actor);
-        else _sizes.Set(actor, (count + sign, bytes + (sign * Inbox.BytesOf(message))));
+        Grow(_sizes, actor, sign, message);
+        if (message.Status == InboxStatus.Refused) Grow(_refused, actor, sign, message);
     }
 
     private void SetFirst(string actor, InboxMessage first, bool isFirst)
     {
         if (isFirst) _firstIds.Set(PrefixOf(actor, first.Id) + first.Lane, true);
         else _firstIds.Remove(PrefixOf(actor, first.Id) + first.Lane);
-        if (first.Status == InboxStatus.Parked) return;
+        if (first.Status is InboxStatus.Parked or InboxStatus.Refused) return;
         var key = RowKey.Of(actor) + RowKey.Of(first.Due) + first.Lane;
         if (isFirst) _due.Set(key, true);
         else _due.Remove(key);

@@ -35,13 +35,15 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     /// <summary>Whether a message is still the first of its lane. An operator may have discarded it.</summary>
     public bool IsFirst(string key, InboxMessage message) => Of(key).FirstOf(message.Lane)?.Id == message.Id;
 
-    /// <summary>The newer firing of a reminder replaces the one that has failed.</summary>
+    /// <summary>The newer firing of a reminder replaces the one that has failed. A refused message leaves its lane.</summary>
     public void Apply(string key, InboxChange change)
     {
         var lane = (change.Tried ?? change.Kept).Lane;
         var replaces = change.Tried is not null || Lanes.ReminderOf(lane) is not null;
-        if (replaces && Of(key).FirstOf(lane) is not null) ReplaceFirst(key, lane, change.Kept);
+        var isApart = change.Kept is { } kept && kept.Lane != lane;
+        if (replaces && Of(key).FirstOf(lane) is not null) ReplaceFirst(key, lane, isApart ? null : change.Kept);
         else if (change.Tried is null) Append(key, change.Kept);
+        if (isApart) Append(key, change.Kept);
     }
 
     /// <summary>A reminder was cancelled or replaced, so a firing of it that has failed is not tried again.</summary>
@@ -54,8 +56,8 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     /// <summary>The reminders of an actor end with it.</summary>
     public void OnDeleted(string key)
     {
-        foreach (var lane in Of(key).Lanes.Where(lane => Lanes.ReminderOf(lane) is not null).ToArray())
-            ReplaceFirst(key, lane, message: null);
+        var reminders = Of(key).LanesFrom(Lanes.OfReminder("")).TakeWhile(lane => Lanes.ReminderOf(lane) is not null);
+        foreach (var lane in reminders.ToArray()) ReplaceFirst(key, lane, message: null);
     }
 
     /// <summary>Another build or version may handle what has waited for one.</summary>
@@ -64,7 +66,8 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         if (!HasWaiting) return;
         foreach (var key in KeysFrom("").ToArray())
         {
-            foreach (var first in Of(key).Firsts.Where(first => first.Status == InboxStatus.Waiting).ToArray())
+            var firsts = Of(key).Due.Select(one => _rows.FirstOf(key, one.Lane)!);
+            foreach (var first in firsts.Where(first => first.Status == InboxStatus.Waiting).ToArray())
                 ReplaceFirst(key, first.Lane, new InboxMessage(first) { Due = 0, Waits = 0 });
         }
     }
@@ -103,6 +106,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         {
             (totals[$"queued of {kind}"], totals[$"retrying of {kind}"]) = (counts.Queued, counts.Retrying);
             (totals[$"waiting of {kind}"], totals[$"parked of {kind}"]) = (counts.Waiting, counts.Parked);
+            totals[$"refused of {kind}"] = counts.Refused;
         }
     }
 
@@ -120,6 +124,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
                 Retrying = totals[$"retrying of {kind}"],
                 Waiting = totals[$"waiting of {kind}"],
                 Parked = totals[$"parked of {kind}"],
+                Refused = totals[$"refused of {kind}"],
             };
         }
 
@@ -162,8 +167,9 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
             InboxStatus.Retrying => counts.Retrying += change,
             InboxStatus.Waiting => counts.Waiting += change,
             InboxStatus.Parked => counts.Parked += change,
+            InboxStatus.Refused => counts.Refused += change,
             _ => counts.Queued += change,
         };
-        if (counts is { Queued: 0, Retrying: 0, Waiting: 0, Parked: 0 }) _counts.Remove(kind);
+        if (counts is { Queued: 0, Retrying: 0, Waiting: 0, Parked: 0, Refused: 0 }) _counts.Remove(kind);
     }
 }

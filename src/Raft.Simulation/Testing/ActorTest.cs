@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Simulation.Testing;
 
@@ -17,6 +18,9 @@ public sealed class ActorTest
 
     /// <summary>The exceptions of the handlers so far, without refusals. A caller sees only that its call has failed.</summary>
     public IReadOnlyList<Exception> Failures => _run.Failures;
+
+    /// <summary>Lists, resends and discards the messages and reminders that have failed or were refused.</summary>
+    public FailedMessages Messages => _run.Messages;
 
     /// <summary>
     /// Lets virtual time pass, so that reminders and timers fire, and then waits like <see cref="SettleAsync"/>.

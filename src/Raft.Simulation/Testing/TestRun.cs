@@ -3,6 +3,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
@@ -67,9 +68,12 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAsync),
             new SlotRoutes());
         (Client, _meter) = (access.Client, access.Meter);
+        Messages = new FailedMessages(access.Client.Catalog, access.Router);
     }
 
     public IActorClient Client { get; }
+
+    public FailedMessages Messages { get; }
 
     public List<Exception> Failures { get; } = [];
 

@@ -8,7 +8,7 @@ import { views } from "./views.js";
 
 const maxRows = 50;
 const maxContent = 300;
-const statuses = ["parked", "waiting", "retrying"];
+const statuses = ["parked", "refused", "waiting", "retrying"];
 const mayChange = operations.has("POST messages/resend");
 
 export class FailedMessages {
@@ -120,7 +120,7 @@ async function resend(failed) {
 
 async function discard(failed) {
   const what = `${failed.message} for ${failed.kind} ${failed.name}`;
-  const text = `${what} ends as if it was refused, and the messages behind it go on. This can't be undone.`;
+  const text = `${what} ends without being handled, and the messages behind it go on. This can't be undone.`;
   if (!await confirmed("Discard the message?", text, "Discard", { destroys: true })) return "";
   await order("discard", failed);
   return `${what} is discarded.`;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Raft.ReplicatedActors.Activations.Decisions;
+using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -39,7 +40,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     /// <summary>Returns the keys of the receivers of those messages that a handler has not sent ahead.</summary>
     public static IEnumerable<string> ReceiversAfterCommit(ActorJob ended) => ended.Recorded is not { Count: > 0 } actions
         ? []
-        : actions.Copy().Cast<WrittenAction>().Where(one => one is { Action: TellActor, IsSent: false }).Select(ReceiverOf);
+        : actions.Copy().Cast<WrittenAction>().Where(one => one.Action is TellActor && !HasArrived(one)).Select(ReceiverOf);
 
     /// <summary>Ends when a command to an actor can be sent.</summary>
     /// <param name="receiver">The key of that actor.</param>
@@ -104,6 +105,8 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     private static bool IsFor(WrittenAction action, string receiver) =>
         action.Action is TellActor && ReceiverOf(action) == receiver;
 
+    private static bool HasArrived(WrittenAction message) => message.IsSent || message.Effect!.Call.HasRefusal;
+
     private static string ReceiverOf(WrittenAction message) => ActorKey.Of(message.Effect!.Call.Kind, message.Effect.Call.Name);
 
     /// <summary>
@@ -113,6 +116,19 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     {
         (message.FirstCallId, message.Mark) = (failed.FirstCallId.IsEmpty ? failed.CallId : failed.FirstCallId, failed.Mark);
         message.Awaited.Add(outcome.Awaited.Count > 0 ? outcome.Awaited : failed.Awaited);
+    }
+
+    /// <summary>
+    /// A refused one-way call leaves with the commit after all, but only to be kept. Without that commit there is nothing to
+    /// keep, since neither actor has changed.
+    /// </summary>
+    private void LeaveRefused(WrittenAction message, Call refused, Outcome outcome)
+    {
+        var kept = message.Effect!.Call;
+        if (outcome.Awaited.Count > 0) PassOn(refused, outcome, kept);
+        kept.Refusal = MessageKeeper.Shortened(outcome.Refused);
+        if (!job.Sequencer.Outbox.Fits(job.Key, kept)) kept.Refusal = "";
+        job.Recorded!.TryMark(message, isSent: false);
     }
 
     private async Task AwaitOutboxAsync(string receiver)
@@ -144,7 +160,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
                 $"{job.Call.Kind}.{job.Signature} can't await a command of {receiver} after its one-way call: that must follow "
                 + "what Tell sends to the same actor after the commit. Await the command first.");
         ThrowIfUnanswered();
-        if (message.IsSent || _blocked.ContainsKey(receiver) || Begin(message) is not { } end) return;
+        if (HasArrived(message) || _blocked.ContainsKey(receiver) || Begin(message) is not { } end) return;
         var call = message.Effect!.Call.Clone();
         call.Sender = job.Key;
         call.IsRetried = job.Transaction is null;
@@ -157,7 +173,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
         {
             if (outcome.IsFinal())
             {
-                job.Scheduler.LogLost(call, e.Message);
+                LeaveRefused(message, call, outcome);
                 return;
             }
 

@@ -48,7 +48,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
             Number = job.Number,
             Closed = job.Sequencer.Commands.ClosedBy(job),
             Outcome = (isKept ? Outcomes.Done(default) : AnswerOf(job)).ToByteString(),
-            OutcomeCase = (int)(isKept ? Outcome.OutcomeOneofCase.Failed : job.Outcome.OutcomeCase),
+            OutcomeCase = (int)(isKept && !job.IsRefusalKept ? Outcome.OutcomeOneofCase.Failed : job.Outcome.OutcomeCase),
         };
         if (job.Transaction is { } transaction) decision.Changes.Add(transaction.Changes);
         decision.Changes.Add(job.Change);
@@ -69,7 +69,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private static Outcome AnswerOf(ActorJob job)
     {
         var outcome = job is { IsIgnored: false, Call.Mark: { } mark } ? new Outcome(job.Outcome) { Mark = mark } : job.Outcome;
-        return job.Call.IsRetried && !outcome.IsFinal() && !job.IsIgnored
+        return job.Call.IsRetried && !job.IsLastAttempt && !job.IsIgnored
             ? new Outcome(outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
             : job.Command is not null && !job.Host.Filters.IsEmpty
                 ? new Outcome(outcome) { Requester = Outcomes.RequesterOf(job.Call) }
@@ -104,7 +104,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         var (owners, own) = (job.Host.Routes?.Owners, store.Slots.Owners);
         var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
         var answered = calls.Where(call =>
-            call.IsAnswered && !_unanswered.MayContain(call.Id) && (!call.IsNeeded || job.Outcome.IsFinal()));
+            call.IsAnswered && !_unanswered.MayContain(call.Id) && (!call.IsNeeded || job.IsLastAttempt));
         foreach (var ofGroup in answered.GroupBy(call => owners?.OwnerOf(call.Slot) ?? Slot.FirstOwnerOf(call.Slot)))
         {
             var release = new Call

@@ -39,16 +39,20 @@ internal sealed class OutboxLimits
     public bool HasMessages(string sender, string receiver) =>
         _lanes.Bytes > 0 && _lanes.Of(Lanes.Between(sender, receiver)).Count > 0;
 
-    /// <summary>A message with an ifRefused can travel without its content, and then comes back.</summary>
+    public bool Fits(string sender, Call message) => BytesOf(sender, message) <= _leader.MaxCommandBytes;
+
     public void RequireFit(string sender, Call message)
     {
-        var content = message.IfRefused is null ? 0 : message.Message.Length;
-        var bytes = message.CalculateSize() - content + Encoding.UTF8.GetByteCount(sender) + Overhead;
+        var bytes = BytesOf(sender, message);
         if (bytes > _leader.MaxCommandBytes)
             throw new ActorDefinitionException(
                 $"{sender} can't send {(message.IfRefused ?? message).Type}: it needs {bytes} bytes, and raft.max-command-bytes "
                 + $"is {_leader.MaxCommandBytes}. Send the data in several messages.");
     }
+
+    /// <summary>A message with an ifRefused can travel without its content, and then comes back.</summary>
+    private static int BytesOf(string sender, Call message) => message.CalculateSize()
+        - (message.IfRefused is null ? 0 : message.Message.Length) + Encoding.UTF8.GetByteCount(sender) + Overhead;
 
     /// <summary>A full outbox is not the handler's own refusal, so a message or reminder is tried again.</summary>
     private static Exception Full(string what) =>

@@ -5,8 +5,9 @@ using Raft.ReplicatedActors.Storage;
 namespace Raft.ReplicatedActors.Activations.Reminders;
 
 /// <summary>
-/// Sees to it that only a handler ends a message or a reminder, by succeeding or by refusing it. Any other one goes into the
-/// inbox of its actor, with the decision of the attempt, and so do the later messages of its sender. Used on the turn.
+/// Sees to it that a message or a reminder ends only if it succeeds, or if its sender gets it back. Any other one goes into the
+/// inbox of its actor, with the decision of the attempt. The later messages of its sender follow it there, unless it was refused.
+/// Used on the turn.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="sequencer">The leader's term.</param>
@@ -31,7 +32,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     public string? Review(ActorJob job)
     {
         if (!job.IsDurable || job.IsIgnored) return null;
-        var kept = job.Outcome.IsFinal() && !job.IsBehind ? null : Keep(job);
+        var kept = job.IsLastAttempt && !job.IsBehind ? null : Keep(job);
         if (kept is not null && job.Retried is null && ObstacleOf(job, kept.Lane) is { } obstacle)
             return job.IsBehind ? obstacle : $"{kept.Error} {obstacle}";
         var tried = job.Retried is { } retried ? new InboxMessage { Id = retried.Id, Lane = retried.Lane } : null;
@@ -39,7 +40,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         return null;
     }
 
-    private static string Shortened(string error) => error.Length <= MaxErrorLength
+    public static string Shortened(string error) => error.Length <= MaxErrorLength
         ? error
         : error[..(char.IsHighSurrogate(error[MaxErrorLength - 1]) ? MaxErrorLength - 1 : MaxErrorLength)] + "…";
 
@@ -48,6 +49,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     {
         var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", Identity = "", IsRepeated = false };
         (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
+        call.ClearRefusal();
         if (job.Calls is not { } calls) return call.ToByteString();
         call.Awaited.Clear();
         call.Awaited.Add(calls.Awaited());
@@ -61,7 +63,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     private string? ObstacleOf(ActorJob job, string lane) =>
         store.Format < Formats.Inboxes ? "The message stays with its sender until all members of the group run this release."
         : job.Before is null && job.Catalog.Find(job.Call.Kind) is null ? "The message stays with its sender."
-        : job.Call.Reminder.Length == 0 && !store.Inboxes.Of(job.Key).HasRoomIn(lane)
+        : job.Call.Reminder.Length == 0 && !job.IsRefusalKept && !store.Inboxes.Of(job.Key).HasRoomIn(lane)
             ? $"{job.Key} has too many failed messages, so this one stays with its sender."
         : null;
 
@@ -76,6 +78,15 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         var former = job.Retried ?? (job.Dated is { Period: > 0 } ? store.Inboxes.Of(job.Key).FirstOf(lane) : null);
         (kept.Failures, kept.Since) = (former?.Failures ?? 0, former is { Since: > 0 } ? former.Since : now);
         kept.Error = Shortened(job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
+        if (job.IsRefusalKept)
+        {
+            // Members of an earlier release can't apply the status, nor move a message from one lane to another.
+            var isKnown = store.Format >= Formats.Refusals;
+            kept.Status = isKnown ? InboxStatus.Refused : InboxStatus.Parked;
+            if (Lanes.ReminderOf(lane) is null && (isKnown || job.Retried is null)) kept.Lane = Lanes.Apart(job.Call);
+            return kept;
+        }
+
         if (job.Outcome.Setback == Setback.Unsupported)
         {
             (kept.Status, kept.Waits) = (InboxStatus.Waiting, (former?.Waits ?? 0) + 1);

@@ -55,7 +55,7 @@ internal abstract class ClerkBuild
                 MailKind.Parcel when this == Second => new Parcel(mail),
                 _ => Letter.Of(mail),
             };
-            context.Tell<TClerk>(clerk, message, ifRefused: new ReturnMail(mail));
+            context.Tell<TClerk>(clerk, message, ifRefused: mail.StaysIfRefused() ? null : new ReturnMail(mail));
             (message as Letter)?.Pages.Clear();
         }
     }

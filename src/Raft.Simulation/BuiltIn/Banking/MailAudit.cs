@@ -95,12 +95,16 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
         }
     }
 
-    /// <summary>Nobody hears of a discarded reminder, and one with a date may never come after a clock has jumped.</summary>
+    /// <summary>
+    /// Nobody hears of a discarded reminder, and one with a date may never come after a clock has jumped. Before all members have
+    /// inboxes, a refused message may be dropped.
+    /// </summary>
     private bool IsOpen(Fate fate) => !fate.HasEnded && fate.Mail.Kind switch
     {
         MailKind.Delayed => !fate.MayBeDiscarded,
         MailKind.Dated => !fate.MayBeDiscarded && !HasClockJumped,
         MailKind.Periodic => !HasClockJumped,
+        MailKind.Junk when fate.Mail.StaysIfRefused() => !fate.MayBeDiscarded && fate.IsOrdered,
         _ => true,
     };
 
@@ -146,6 +150,13 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
         End(fate);
     }
 
+    private void OnRefused(Fate fate)
+    {
+        if (!_ends.Holds(fate.Mail.StaysIfRefused() && fate.Runs > fate.Mail.Failures))
+            _ends.Violated($"no handler has refused {fate.Mail}, or its sender wants it back", "it is kept as refused");
+        fate.HasEnded = true;
+    }
+
     /// <summary>Earlier mail that is refused or discarded may still be on its way back to its sender.</summary>
     private void OnHandled(Fate fate)
     {
@@ -180,7 +191,8 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
         var (former, policy) = (fate.Kept, ClerkBuild.Policy);
         if (kept.Equals(former)) return;
         fate.Kept = kept;
-        if (former is { Status: InboxStatus.Parked }) LeaveParking(fate);
+        if (former is { Status: InboxStatus.Parked or InboxStatus.Refused }) LeaveParking(fate);
+        if (kept.Status == InboxStatus.Refused) OnRefused(fate);
         var waitsInstead = fate.Mail.Kind == MailKind.Periodic && kept.Status == InboxStatus.Waiting;
         var mustBeParked = kept.Failures >= policy.MaxAttempts && !waitsInstead;
         if (!_policy.Holds(kept.Failures <= fate.Runs && mustBeParked == (kept.Status == InboxStatus.Parked)))

@@ -37,6 +37,9 @@ internal sealed record Mail(int Number, int Index, MailKind Kind, int Failures)
 
     /// <summary>Names the step of the clerk that handles it, or of the sender that gets it back.</summary>
     public string Part() => $"mail {Index}";
+
+    /// <summary>Whether it is junk that its sender does not want back, so that the clerk's inbox must keep it.</summary>
+    public bool StaysIfRefused() => Kind == MailKind.Junk && Index % 2 == 1;
 }
 
 /// <summary>Makes an account send mail to a clerk, with a pause after each batch.</summary>

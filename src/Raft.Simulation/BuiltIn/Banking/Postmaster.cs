@@ -7,8 +7,9 @@ using Raft.Simulation.Handlers;
 namespace Raft.Simulation.Banking;
 
 /// <summary>
-/// The operator who lists failed messages, from any process, and resends or discards the parked ones. During the faults an order
-/// may also hit a message that is being retried. Afterwards those must end by themselves, unless a clock has jumped.
+/// The operator who lists failed messages, from any process, and resends or discards the parked and refused ones. During the
+/// faults an order may also hit a message that is being retried. Afterwards those must end by themselves, unless a clock has
+/// jumped.
 /// </summary>
 internal sealed class Postmaster
 {
@@ -59,15 +60,19 @@ internal sealed class Postmaster
         }
     }
 
-    private bool NeedsOrder(FailedMessage failed) =>
-        failed.Status == FailedMessageStatus.Parked || (HaveFaultsEnded ? _audit.HasClockJumped : _random.Chance(Impatient));
+    private bool NeedsOrder(FailedMessage failed) => failed.Status is FailedMessageStatus.Parked or FailedMessageStatus.Refused
+        || (HaveFaultsEnded ? _audit.HasClockJumped : _random.Chance(Impatient));
 
     private Task<bool> OrderAsync(FailedMessages messages, FailedMessage failed)
     {
-        if (failed.Kind != nameof(Clerk)) return messages.ResendAsync(failed.Kind, failed.Name, failed.Id);
-        var mail = _audit.MailIn(failed.Content);
-        var discards = _random.Chance(Discarding) || (HaveFaultsEnded && mail.Failures == Mail.Always);
-        _audit.OnOrder(mail, discards);
+        var discards = failed.Status == FailedMessageStatus.Refused;
+        if (failed.Kind == nameof(Clerk))
+        {
+            var mail = _audit.MailIn(failed.Content);
+            discards = _random.Chance(Discarding) || (HaveFaultsEnded && (discards || mail.Failures == Mail.Always));
+            _audit.OnOrder(mail, discards);
+        }
+
         return discards
             ? messages.DiscardAsync(failed.Kind, failed.Name, failed.Id)
             : messages.ResendAsync(failed.Kind, failed.Name, failed.Id);

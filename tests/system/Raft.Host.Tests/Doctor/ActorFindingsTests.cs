@@ -27,6 +27,15 @@ public sealed class ActorFindingsTests
     }
 
     [Fact]
+    public void Refused_messages_are_a_warning()
+    {
+        var finding = Assert.Single(ActorFindings.Of(With(new(0, 0, 0, 0) { Refused = 2 })));
+
+        Assert.Equal(Severity.Warning, finding.Severity);
+        Assert.Equal("Mail has 2 messages refused, which no sender got back.", finding.What);
+    }
+
+    [Fact]
     public void Groups_that_did_not_answer_are_named_and_nothing_is_called_well()
     {
         var finding = Assert.Single(ActorFindings.Of(With(new(0, 0, 0, 0)) with { SilentGroups = ["mail-1"] }));

@@ -48,7 +48,7 @@ public sealed class FailedMessageRoutesTests(PrinterService service) : IClassFix
 
     [Theory]
     [InlineData("discard", "{}", 400, "Name a status, as in ?status=parked.")]
-    [InlineData("discard?status=Parked", "{}", 400, "status is 'Parked'; it must be retrying, waiting or parked.")]
+    [InlineData("discard?status=Parked", "{}", 400, "status is 'Parked'; it must be retrying, waiting, parked or refused.")]
     [InlineData("discard?status=parked&knd=Account", "{}", 400, "This request has the unknown parameter 'knd'")]
     [InlineData("discard?status=parked&kind=Printer&name=", "{}", 400, "name is empty")]
     [InlineData("discard?status=parked&name=kept", "{}", 400, "A name needs a kind")]
@@ -109,7 +109,7 @@ public sealed class FailedMessageRoutesTests(PrinterService service) : IClassFix
             """,
             listed);
         Assert.Contains("messages in its inbox: 2\n", actor, StringComparison.Ordinal);
-        Assert.Matches("FAILED MESSAGES +RETRYING +WAITING +PARKED +BEHIND\nPrinter +0 +0 +[1-9]", kinds);
+        Assert.Matches("FAILED MESSAGES +RETRYING +WAITING +PARKED +BEHIND +REFUSED\nPrinter +0 +0 +[1-9]", kinds);
         Assert.Equal("Resent 1 message.\n", resent);
         await service.PrintedAsync(Name, "one\n\u001b[31m two");
     }

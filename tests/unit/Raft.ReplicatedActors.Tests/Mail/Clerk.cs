@@ -35,6 +35,8 @@ public sealed class Desk
     /// <summary>The texts for which it is down.</summary>
     public HashSet<string> Failing { get; } = [];
 
+    public bool AcceptsAll { get; set; }
+
     /// <summary>Each run of a handler: the text and the second.</summary>
     public List<string> Tried { get; } = [];
 
@@ -93,7 +95,7 @@ public sealed class Clerk(Desk desk) : ReplicatedActor<List<string>>
         desk.Tried.Add($"{note.Text} {(context.UtcNow - Alarms.Start).TotalSeconds}");
         State.Add(note.Text);
         if (desk.Failing.Contains(note.Text)) throw new HttpRequestException("503");
-        if (note.Text == "refuse") throw new ActorRefusedException("No.");
+        if (note.Text == "refuse" && !desk.AcceptsAll) throw new ActorRefusedException("No.");
         if (note.Text == "delete") context.Delete();
         if (note.Text == "pass on") context.Tell<Clerk>("cid", new Note("passed"));
     }

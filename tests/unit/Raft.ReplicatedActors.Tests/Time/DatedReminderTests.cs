@@ -134,7 +134,7 @@ public sealed class DatedReminderTests : IDisposable
 
         _bank.At(10, 20, 30);
 
-        Assert.Equal(4, _bank.Lost.Count);
+        Assert.Equal(["bell", "once"], (await _bank.Inspector.Messages.ListAsync()).Messages.Select(kept => kept.Reminder));
         Assert.Equal("bell", Assert.Single((await _bank.Inspector.FindAsync(nameof(Alarm), "a")).Reminders).Name);
     }
 
