@@ -68,7 +68,8 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         }
         else if (store.Actors.Indexes.SeenBy(kind.Name, index.Id) is var seen && seen < actors)
         {
-            if (build(index) is { } why) page.Blocked = why;
+            if (build(index) is { } why)
+                (page.Blocked, page.Cause) = ($"The index {index.Title} can't be built; raft doctor says why.", why);
             else if (store.Format < Formats.Rows) page.Unready = $"{group} has no indexes until all members run this release.";
             else page.Unready = $"The index {index.Title} is being built: in {group} it has {seen} of {actors} actors.";
         }

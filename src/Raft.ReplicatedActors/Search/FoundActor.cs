@@ -17,5 +17,5 @@ public sealed record FoundActor<TActor, TState>([property: JsonIgnore] TActor Ac
 /// <typeparam name="TActor">A reference to an actor.</typeparam>
 /// <typeparam name="TState">The type of the states.</typeparam>
 /// <param name="Items">The actors. With a predicate there may be fewer than were asked for, although more follow.</param>
-/// <param name="Continuation">Gets the next page; null after the last. It contains a name and its indexed value.</param>
+/// <param name="Continuation">Gets the next page; null after the last. It has the last item's name and indexed value.</param>
 public sealed record SearchPage<TActor, TState>(IReadOnlyList<FoundActor<TActor, TState>> Items, string? Continuation);

@@ -35,8 +35,8 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
     }
 
     /// <summary>
-    /// Sets how many states <see cref="Where"/> may test; 100,000 by default. A page ends there, with a continuation. An
-    /// enumeration or a count throws an <see cref="ActorRefusedException"/>.
+    /// Sets how many states <see cref="Where"/> may test; 100,000 by default. A page ends there, as soon as it has an
+    /// actor. An enumeration or a count throws an <see cref="ActorRefusedException"/>.
     /// </summary>
     public StateQuery<TActor, TState> WithBudget(long states)
     {
@@ -76,8 +76,13 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
         var (items, last, tested) = (new List<FoundActor<TActor, TState>>(), default(StateMatch), 0L);
         await foreach (var match in states.FindAsync(search, cancellationToken).ConfigureAwait(false))
         {
-            if (items.Count == size || ExceedsBudget(++tested)) return new(items, Continuations.After(search, last));
-            if (Accept(states, last = match) is { } found) items.Add(found);
+            // The caller can read a continuation, so it names only an actor that the caller has got.
+            var isOver = (ExceedsBudget(++tested) && items.Count > 0) || (items.Count == size && Plan.Predicate is null);
+            if (isOver) return new(items, Continuations.After(search, last));
+            if (Accept(states, match) is not { } found) continue;
+            if (items.Count == size) return new(items, Continuations.After(search, last));
+            items.Add(found);
+            last = match;
         }
 
         return new(items, Continuation: null);
@@ -106,7 +111,20 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
 
     private FoundActor<TActor, TState>? Accept(IKindStates states, StateMatch match)
     {
-        var (name, state) = (match.Found.Name, (TState)states.Read(match)!);
+        var (name, state) = (match.Found.Name, Read(states, match));
         return Plan.Predicate?.Invoke(state) == false ? null : new(Plan.Refer(name), state) { Name = name };
+    }
+
+    /// <summary>The message of an exception may reach a user whom the predicate would have kept from the actor.</summary>
+    private TState Read(IKindStates states, StateMatch match)
+    {
+        try
+        {
+            return (TState)states.Read(match)!;
+        }
+        catch (ActorFailedException e) when (Plan.Predicate is not null)
+        {
+            throw new ActorFailedException($"A state of {Plan.Actor.Name} can't be read; the inner exception says which.", e);
+        }
     }
 }

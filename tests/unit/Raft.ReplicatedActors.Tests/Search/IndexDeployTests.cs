@@ -131,7 +131,8 @@ public sealed class IndexDeployTests
     public void A_value_that_each_reading_draws_anew_is_not_indexed_until_it_is_stored()
     {
         var next = _first.Deploy<Drawn>();
-        Fails.With<ActorFailedException>("at each reading", () => next.Find(all => all.By(one => one.Id)));
+        var blocked = Assert.Throws<ActorFailedException>(() => next.Find(all => all.By(one => one.Id)));
+        Assert.Contains("at each reading", blocked.InnerException?.Message, StringComparison.Ordinal);
 
         foreach (var name in "abc") next.Change($"{name}", _ => { });
 
@@ -186,7 +187,9 @@ public sealed class IndexDeployTests
     {
         var next = _first.Deploy<Throwing>();
 
-        Fails.With<ActorFailedException>("lacks the actor 'b'", () => next.Find(all => all.By(one => one.Share)));
+        var blocked = Assert.Throws<ActorFailedException>(() => next.Find(all => all.By(one => one.Share)));
+        Assert.Equal("The index Thing.Share can't be built; raft doctor says why.", blocked.Message);
+        Assert.Contains("lacks the actor 'b'", blocked.InnerException?.Message, StringComparison.Ordinal);
         Fails.With<ActorFailedException>("Thing.Share can't take", () => next.Change("a", thing => thing.Size = 1));
         Assert.Equal("b c a", next.Find(all => all.By(one => one.Rank)));
         next.Change("b", thing => thing.Size = 7);

@@ -31,12 +31,53 @@ public sealed class SearchTests
     public async Task A_scan_beyond_its_budget_fails_unless_it_is_read_in_pages()
     {
         Add(5);
-        var scan = _things.All.Where(note => note.Rank == 4).WithBudget(3);
+        var scan = _things.All.Where(note => note.Rank is 0 or 4).WithBudget(2);
 
         await Assert.ThrowsAsync<ActorRefusedException>(() => scan.CountAsync());
         var first = await scan.PageAsync(10);
         var second = await scan.PageAsync(10, first.Continuation);
-        Assert.Equal((0, "n4", null), (first.Items.Count, second.Items.Single().Name, second.Continuation));
+        Assert.Equal(("n0", "n4", null), (first.Items.Single().Name, second.Items.Single().Name, second.Continuation));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 100)]
+    [InlineData(2, 4)]
+    [InlineData(10, 2)]
+    public async Task Pages_do_not_depend_on_the_actors_that_a_predicate_rejects_except_for_their_length(int size, int budget)
+    {
+        Add(10);
+        var all = _things.All.By(note => note.Rank);
+        var (scan, names) = (all.Where(note => note.Rank is 3 or 4 or 8).WithBudget(budget), new List<string>());
+
+        for (var next = ""; next is not null;)
+        {
+            (var items, next) = await scan.PageAsync(size, next);
+            names.AddRange(items.Select(item => item.Name));
+            if (next is not null) Assert.Equal((await all.PageAsync(items[^1].State.Rank + 1)).Continuation, next);
+        }
+
+        Assert.Equal(["n3", "n4", "n8"], names);
+    }
+
+    [Fact]
+    public async Task A_full_page_is_the_last_if_only_rejected_actors_follow()
+    {
+        Add(5);
+
+        Assert.Null((await _things.All.Where(note => note.Rank < 2).PageAsync(2)).Continuation);
+    }
+
+    [Fact]
+    public async Task The_failure_of_a_scan_does_not_name_an_actor_that_its_predicate_has_not_seen()
+    {
+        _things.Change("n0", note => note.Rank = 1);
+        var scan = _things.Deploy<Misreading>().All.Where(_ => false);
+
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => scan.CountAsync());
+
+        Assert.DoesNotContain("n0", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("n0", failure.InnerException?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -169,6 +210,12 @@ public sealed class SearchTests
     internal record Animal;
 
     internal sealed record Dog : Animal;
+
+    internal sealed class Misreading
+    {
+        public Guid Rank { get; set; }
+        public StoredList<string> Lines { get; } = [];
+    }
 
     internal sealed class Note
     {
