@@ -122,7 +122,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <param name="message">The command.</param>
     /// <param name="ifRefused">
     /// A command that comes back to this actor if the other one refuses the message, or an operator or its
-    /// <see cref="RetryPolicy"/> ends it; for example to give back what was taken. Without it, a refusal is only logged.
+    /// <see cref="RetryPolicy"/> ends it; for example to give back what was taken. Without it, a refused message is kept.
     /// </param>
     /// <exception cref="ActorRefusedException">The name is empty or too long, or too many messages are undelivered.</exception>
     /// <exception cref="ActorDefinitionException">The message is too large for the log, and could not come back.</exception>
