@@ -20,7 +20,7 @@ internal static class MessagesCommand
     private const string NoRoute = "this URL does not list failed messages. Name the dashboard of a service whose MapRaft has "
         + "options.Actors, such as --node http://localhost:5101/raft.";
 
-    private static readonly string[] Statuses = ["parked", "waiting", "retrying"];
+    private static readonly string[] Statuses = ["parked", "refused", "waiting", "retrying"];
 
     /// <summary>Creates the command with its subcommands resend and discard.</summary>
     public static Command Create()
@@ -50,7 +50,7 @@ internal static class MessagesCommand
                 ("consistency", call.Parsed.GetValue(consistency))),
             cancellationToken), NoRoute);
         AddOrder(command, "resend", "Try messages again now, with all attempts of their policy.");
-        AddOrder(command, Discard, "End messages as if they were refused; those behind them go on. This can't be undone.");
+        AddOrder(command, Discard, "End messages without handling them; those behind them go on. This can't be undone.");
         return command;
     }
 
