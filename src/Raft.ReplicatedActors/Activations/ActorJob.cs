@@ -238,6 +238,10 @@ internal sealed class ActorJob(
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
+        if (result.Length > sequencer.MaxResultBytes && Command is not null && !IsDurable)
+            throw new ActorDefinitionException(
+                $"{Kind.Name}.{Signature} returns {result.Length} bytes, and a caller can get {sequencer.MaxResultBytes}, so it has "
+                + "changed nothing. Return less, or raise raft.max-append-bytes.");
         if (sequencer.IsUpgraded) actor.OnChangedField = Host.OnUnstoredField;
         return IsImport ? NewState.Imported(this) : NewState.Of(this, actor, context, result);
     }

@@ -86,6 +86,9 @@ internal sealed class CommandSequencer
     /// <summary>Whether the group has indexes and stored collections. Thread-safe.</summary>
     public bool KeepsRows => _store.Format >= Formats.Rows;
 
+    /// <summary>The largest result that fits a reply. Thread-safe.</summary>
+    public int MaxResultBytes => _leader.MaxDecisionBytes;
+
     public ActivationTable Activations { get; }
 
     /// <summary>Whether the group can trust its slots after a recovery.</summary>

@@ -112,9 +112,24 @@ public sealed class ClusterTests
         await host.StopAsync();
     }
 
-    /// <summary>Each repetition would write the result to the log again, until the handler's time is up.</summary>
     [Fact]
-    public async Task A_call_whose_result_is_too_large_is_not_sent_again()
+    public async Task A_command_whose_result_is_too_large_for_its_caller_changes_nothing()
+    {
+        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), new Progress(), _ => { });
+        await host.StartAsync();
+        var cart = host.Services.GetRequiredService<IActorClient>().Get<Cart>("ann");
+        await cart.TellAsync(new Fill(600_000));
+
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(() => cart.AskAsync(new Take(600_000)));
+
+        Assert.Contains("so it has changed nothing", failed.Message, StringComparison.Ordinal);
+        Assert.Equal(500_000, (await cart.AskAsync(new Take(500_000))).Length);
+        await host.StopAsync();
+    }
+
+    /// <summary>Each repetition would write the refusal to the log again, until the handler's time is up.</summary>
+    [Fact]
+    public async Task A_call_whose_refusal_is_too_large_is_not_sent_again()
     {
         using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), new Progress(), _ => { });
         await host.StartAsync();
@@ -169,6 +184,8 @@ public sealed class ClusterTests
 
     public sealed record Repeat(int Length, string? Via = null) : ICommand<string>;
 
+    public sealed record Take(int Length) : ICommand<string>;
+
     public sealed record OwnNode(int Number, Progress Progress);
 
     public sealed class Cart(IActorClient actors, ILogger<Cart> log, OwnNode node) : ReplicatedActor<WorkerState>
@@ -187,7 +204,14 @@ public sealed class ClusterTests
 
         public Task<string> Handle(Repeat repeat) => repeat.Via is { } other
             ? actors.Get<Cart>(other).AskAsync(new Repeat(repeat.Length))
-            : Task.FromResult(new string('x', repeat.Length));
+            : throw new ActorRefusedException(new string('x', repeat.Length));
+
+        public string Handle(Take take)
+        {
+            var text = State.Text;
+            State.Text = text[take.Length..];
+            return text[..take.Length];
+        }
 
         public int Handle(Add add) => State.Count += add.Count;
 
