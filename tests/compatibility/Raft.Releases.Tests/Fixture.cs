@@ -14,12 +14,15 @@ internal sealed class Fixture : IDisposable
 
     public Fixture(string release, string name)
     {
+        Release = release;
         using var archive = File.OpenRead(Records.PathOf(release, $"data/{name}.tar.gz"));
         using var tar = new GZipStream(archive, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(tar, Directory.CreateDirectory(Folder).FullName, overwriteFiles: false);
         _expected = File.ReadLines(Records.PathOf(release, $"data/{name}.txt"))
             .Select(line => line.Split(' ')).ToLookup(words => words[0], words => words[1..]);
     }
+
+    public string Release { get; }
 
     public string Folder => _root.File("data");
 

@@ -1,6 +1,10 @@
+using System.Security.Claims;
+using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.Releases.Hosts;
 using Raft.Releases.Shop;
+using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Typed;
 using Xunit;
@@ -11,7 +15,11 @@ namespace Raft.Releases.Tests;
 [Trait(Lane.Name, Lane.CI)]
 public sealed class ShopDataTests
 {
+    /// <summary>It stored no caller with an idempotency key, and its shapes don't say which collections are stacks.</summary>
+    private const string Release05 = "5a922eb8";
+
     private static readonly Doors Open = new(AreOpen: true);
+    private static readonly ClaimsPrincipal Bob = new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, "8")], "test"));
 
     public static IEnumerable<object[]> Folders =>
         from release in Records.Releases
@@ -31,8 +39,13 @@ public sealed class ShopDataTests
         await using (var shop = await ShopService.StartAsync(fixture.Folder, copy, Open))
         {
             await AssertWholeAsync(fixture, shop);
-            await Eventually.TrueAsync(() => copy.Names.Contains(ShopJournal.Late));
-            Assert.Equal([ShopJournal.Late], copy.Names.Distinct());
+
+            // Another shape of the state begins a pass over all orders.
+            string[] due = release == Release05
+                ? [.. fixture["fact"].Where(words => words[0] == "order").Select(words => words[1])]
+                : [ShopJournal.Late];
+            await Eventually.TrueAsync(() => due.All(copy.Names.Contains));
+            Assert.Equal(due.ToHashSet(), copy.Names.ToHashSet());
             Assert.True(copy.Version > delivered);
             await AssertGoesOnAsync(shop);
             facts = await shop.ReadAsync();
@@ -70,8 +83,27 @@ public sealed class ShopDataTests
         AssertLines(fixture["fact"], await shop.ReadAsync());
     }
 
-    private static async Task AssertAnswersAgainAsync(Fixture fixture, ShopService shop) =>
-        AssertLines(fixture["answer"], [.. await shop.OrderAsync("before"), .. await shop.OrderAsync("after")]);
+    /// <summary>A key answers only the caller that was stored with it. The facts show that no repetition has an effect.</summary>
+    private static async Task AssertAnswersAgainAsync(Fixture fixture, ShopService shop)
+    {
+        var owner = fixture.Release == Release05 ? null : ShopService.Ann;
+        List<string> answers = [];
+        foreach (var half in ShopService.Halves)
+            answers.AddRange([.. await shop.OrderAsync(half), await shop.OrderGiftAsync(half, owner)]);
+        AssertLines(fixture["answer"], answers);
+
+        foreach (var half in ShopService.Halves)
+        {
+            // Owners count once the group has applied its keys' lifetime, and the entry of a new key comes after that.
+            var order = shop.Actors.Get<IOrder>($"{half}/empty").WithIdempotencyKey(IdempotencyKey.Parse($"{Guid.NewGuid()}"));
+            await Assert.ThrowsAsync<ActorRefusedException>(() => order.Place("bob", [], new Card("")));
+            foreach (var other in new[] { null, ShopService.Ann, Bob }.Where(user => user != owner))
+            {
+                var refusal = await Assert.ThrowsAsync<RequestRefusedException>(() => shop.OrderGiftAsync(half, other));
+                Assert.Contains("by another caller", refusal.Message, StringComparison.Ordinal);
+            }
+        }
+    }
 
     /// <summary>The stored states take commands, subscriptions hold, and parked messages arrive in their order.</summary>
     private static async Task AssertGoesOnAsync(ShopService shop)

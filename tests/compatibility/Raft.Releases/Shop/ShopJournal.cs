@@ -40,7 +40,7 @@ internal static class ShopJournal
 
     private static async Task<List<string>> FillAsync(ShopService shop, string half)
     {
-        var answers = await shop.OrderAsync(half);
+        List<string> answers = [.. await shop.OrderAsync(half), await shop.OrderGiftAsync(half, ShopService.Ann)];
         var (plain, follower) = (shop.Actors.Get<IOrder>($"{half}/plain"), shop.Actors.Get<IWarehouse>(half));
         await follower.Follow(plain);
         await plain.Note(half);

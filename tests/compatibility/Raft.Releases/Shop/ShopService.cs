@@ -22,6 +22,11 @@ internal sealed class ShopService : IAsyncDisposable
     /// <summary>What was written before the snapshots, and what is only in the logs.</summary>
     public static readonly string[] Halves = ["before", "after"];
 
+    public static readonly ClaimsPrincipal Ann =
+        new(new ClaimsIdentity([new(ClaimTypes.Name, "ann"), new(ClaimTypes.NameIdentifier, "7")], "test"));
+
+    private static readonly Line[] Lines = [new("tea", 2.50m), new("grüße 世", -500)];
+
     private readonly IHost _host;
 
     private ShopService(IHost host) => (_host, Diary) = (host, host.Services.GetRequiredService<ActorSystem>().ActorOf<Diary>());
@@ -56,12 +61,10 @@ internal sealed class ShopService : IAsyncDisposable
     /// <summary>Sends commands with idempotency keys, so only the first call has an effect. Returns their answers.</summary>
     public async Task<List<string>> OrderAsync(string half)
     {
-        IOrder Order(string name) => Actors.Get<IOrder>($"{half}/{name}").WithIdempotencyKey(IdempotencyKey.Parse(half + name));
-        Line[] lines = [new("tea", 2.50m), new("grüße 世", -500), new(half, 0)];
-        List<string> answers = [$"{await Order("plain").Place("bob", lines[..2], new Card("0042"))}"];
+        List<string> answers = [$"{await Keyed(half, "plain").Place("bob", Lines, new Card("0042"))}"];
         try
         {
-            await Order("empty").Place("bob", [], new Card(""));
+            await Keyed(half, "empty").Place("bob", [], new Card(""));
         }
         catch (ActorRefusedException refusal)
         {
@@ -70,10 +73,16 @@ internal sealed class ShopService : IAsyncDisposable
 
         var booking = new Book(half, 100.0m, IsFinal: false);
         answers.Add($"{await Get<IRaftClient<Ledger>>().ProposeAsync(booking, IdempotencyKey.Parse(half))}");
-        RequestContext.User = new(new ClaimsIdentity([new(ClaimTypes.Name, "ann"), new(ClaimTypes.NameIdentifier, "7")], "test"));
-        RequestContext.Set("tenant", "north");
-        answers.Add($"{await Order("gift").Place("ann", lines, new Voucher(Guid.AllBitsSet, Rest: null), isGift: true)}");
         return answers;
+    }
+
+    /// <summary>Sends one more such command, with a request context.</summary>
+    public async Task<string> OrderGiftAsync(string half, ClaimsPrincipal? user)
+    {
+        RequestContext.User = user;
+        RequestContext.Set("tenant", "north");
+        var voucher = new Voucher(Guid.AllBitsSet, Rest: null);
+        return $"{await Keyed(half, "gift").Place("ann", [.. Lines, new(half, 0)], voucher, isGift: true)}";
     }
 
     /// <summary>Returns all that the service has, as texts that no serializer has written.</summary>
@@ -111,4 +120,7 @@ internal sealed class ShopService : IAsyncDisposable
         await _host.StopAsync();
         _host.Dispose();
     }
+
+    private IOrder Keyed(string half, string name) =>
+        Actors.Get<IOrder>($"{half}/{name}").WithIdempotencyKey(IdempotencyKey.Parse(half + name));
 }
