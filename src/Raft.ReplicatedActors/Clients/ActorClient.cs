@@ -7,7 +7,6 @@ using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
-using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Clients;
@@ -104,7 +103,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
                 () => MeasureAsync(
                     call.InRequest(), key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
                 isInHandler: false).ConfigureAwait(false);
-            return new(Read<TAnswer>(outcome.Result.Memory), outcome.Position?.ToPosition() ?? default);
+            return new(Read<TAnswer>(Outcomes.ResultOf(outcome), query), outcome.Position?.ToPosition() ?? default);
         }
         catch (ActorFailedException e) when (kind.ExceptionOf(e, query.GetType()) is { } own)
         {
@@ -264,7 +263,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         try
         {
             var result = await CallAsync<TActor>(name, message, key, consistency, cancellationToken).ConfigureAwait(InHandler);
-            return typeof(T) == typeof(NoResult) ? default! : Read<T>(result);
+            return typeof(T) == typeof(NoResult) ? default! : Read<T>(result, message);
         }
         catch (ActorFailedException e) when (catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
         {
@@ -331,6 +330,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
                 await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
+        catch (RequestRefusedException e) when (e.Message.EndsWith(Outcomes.KeyIsUnused, StringComparison.Ordinal))
+        {
+            var misread = Outcomes.Unreadable(e.Message).ToException();
+            meter.End(started, misread);
+            throw misread;
+        }
         catch (Exception e)
         {
             meter.End(started, e);
@@ -393,7 +398,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
         catch (RequestRefusedException e) when (!call.Shape.IsEmpty && Redirects.Of(e) is null)
         {
-            call.Shape = ByteString.Empty;
+            (call.Shape, call.ResultShape) = (ByteString.Empty, 0);
             call.IfRefused?.Shape = ByteString.Empty;
             if (call.Source.Length == 0) call.ShapeId = 0;
             return await send().ConfigureAwait(false);
@@ -468,12 +473,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         ? throw new ActorDefinitionException(problem)
         : Located ?? (catalog.SlotOf(call.Kind, call.Name) % SlotRange.All(router.Groups).End);
 
-    private T Read<T>(ReadOnlyMemory<byte> bytes)
+    private T Read<T>(ReadOnlyMemory<byte> result, object message)
     {
         var outer = ReferenceConverter.Exchange(Whole ?? this);
         try
         {
-            return catalog.Codec.ReadShared<T>(bytes);
+            return catalog.Shapes.Results.Read<T>(result, message);
         }
         finally
         {

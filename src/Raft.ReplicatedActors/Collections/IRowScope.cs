@@ -18,6 +18,9 @@ internal interface IRowScope
     /// <summary>If set, it gets the names of the stored members that the types of the elements lack, as those are read.</summary>
     ISet<string>? UnknownNames { get; set; }
 
+    /// <summary>The elements that this code has added or changed so far.</summary>
+    IEnumerable<ReadOnlyMemory<byte>> Written { get; }
+
     /// <summary>Whether a collection in this condition belongs to the actor.</summary>
     bool Has(CollectionHandle handle);
 

@@ -71,7 +71,6 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
     /// <exception cref="ActorDefinitionException">The type would misread it.</exception>
     public void RequireShape(IRaftCodec codec, PublishedEvent published, Type type)
     {
-        if (published.Shape == 0) return;
         if (!_readers.TryGetValue(type, out var reader))
             _readers[type] = reader = NamedShape.Of(codec, ShapeRole.Event, "", type);
         if (_shapes.FindMisreading(reader, published.Payload.Memory, published.Shape) is { } why)

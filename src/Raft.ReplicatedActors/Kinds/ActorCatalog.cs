@@ -133,6 +133,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
         var call = kind.CallOf(Codec, name, message, isQualified: key is null && message.GetType().IsGenericType);
         Shapes.AddText(Shapes.AddId(call));
+        if (key is null) call.ResultShape = Shapes.Results.IdFor(kind.Find(call.Type, call.FullType)!);
         return call;
     }
 

@@ -45,6 +45,9 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
     /// <summary>The type of the message.</summary>
     public Type Message { get; } = type;
 
+    /// <summary>The type of its result; null if it has none.</summary>
+    public virtual Type? Result => null;
+
     /// <summary>The types of the message and of its result.</summary>
     public abstract IEnumerable<Type> Types { get; }
 
@@ -84,8 +87,9 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
     private readonly Func<TActor, TMessage, ActorContext?, ValueTask<TResult>> _handle =
         method.Compile<TActor, TMessage, TResult>();
 
-    public override IEnumerable<Type> Types =>
-        typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];
+    public override Type? Result => typeof(TResult) == typeof(NoResult) ? null : typeof(TResult);
+
+    public override IEnumerable<Type> Types => Result is null ? [typeof(TMessage)] : [typeof(TMessage), Result];
 
     public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => codec.WriteShared((TMessage)message);
 

@@ -91,6 +91,8 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 
     public ReplacedKinds Kinds { get; } = new(catalog);
 
+    public ResultShapes Results { get; } = new(codec);
+
     private StateCodec Codec => codec;
 
     private static string NoClass(NamedShape state) =>

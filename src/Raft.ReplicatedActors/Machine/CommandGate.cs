@@ -124,10 +124,22 @@ internal sealed class CommandGate(
 
     private void Submit(IPendingCommand command, Call call)
     {
-        if (!moves.Accepts(command, call)) return;
+        if (!moves.Accepts(command, call) || (command.HasKey && RefusesMisread(command, call))) return;
         var isFull = call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
         var job = isFull ? null : sequencer.Submit(call, command);
         if (job is null) command.Overload();
+    }
+
+    /// <summary>A decision would be the key's answer for good, although the next leader may read the command.</summary>
+    private bool RefusesMisread(IPendingCommand command, Call call)
+    {
+        if (call.ShapeId == 0 || catalog.FindHandler(call, isCommand: true, store.Version) is not var (kind, handler)
+            || store.Shapes.History.FindMismatch(catalog.Shapes.Of(kind, handler), call.Message.Memory, call.ShapeId, call.Shape)
+                is not { } why)
+            return false;
+        if (command.IsRepeated) command.GiveUp(why);
+        else command.Refuse(why + Outcomes.KeyIsUnused);
+        return true;
     }
 
     /// <summary>A release follows the actor that it names. Answers that have gone another way expire.</summary>

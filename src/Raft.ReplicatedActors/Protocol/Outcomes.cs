@@ -9,6 +9,9 @@ internal static class Outcomes
     /// <summary>Ends the type of a message that has lost its content. No handler has it, so every build refuses it.</summary>
     public const string TooLarge = "(too large)";
 
+    /// <summary>Ends the refusal of a command with a key that the leader would misread. Callers get it as a failure.</summary>
+    public const string KeyIsUnused = " The idempotency key does not keep this answer.";
+
     public static Outcome Done(ReadOnlyMemory<byte> result) => new() { Result = UnsafeByteOperations.UnsafeWrap(result) };
 
     public static Outcome Parse(ReadOnlyMemory<byte> bytes) =>
@@ -74,8 +77,11 @@ internal static class Outcomes
     public static ReadOnlyMemory<byte> ResultOf(ReadOnlyMemory<byte> bytes) => ResultOf(Parse(bytes));
 
     /// <inheritdoc cref="ResultOf(ReadOnlyMemory{byte})"/>
+    /// <remarks>A result with a shape remembers its answer, so that the shape reaches whoever reads it.</remarks>
     public static ReadOnlyMemory<byte> ResultOf(Outcome outcome) =>
-        outcome.HasRefused || outcome.HasFailed ? throw outcome.ToException() : outcome.Result.Memory;
+        outcome.HasRefused || outcome.HasFailed ? throw outcome.ToException()
+        : outcome is { ResultShape.IsEmpty: true, ResultShapeId: 0 } ? outcome.Result.Memory
+        : Written.From(outcome, outcome.Result.ToByteArray());
 
     /// <summary>Returns <see cref="Outcome.Requester"/> for a call.</summary>
     public static ByteString RequesterOf(Call call) => ByteString.CopyFrom(SHA256.HashData(call.Request.Span).AsSpan(0, 16));

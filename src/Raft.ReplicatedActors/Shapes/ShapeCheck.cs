@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
@@ -16,14 +17,17 @@ internal sealed class ShapeCheck(IRaftCodec codec, Type type, bool isCommand = f
     /// <summary>The shape of the type, to be kept with the values that it writes.</summary>
     public ByteString Text => _reader.Stored.Text;
 
+    /// <summary>A hash of <see cref="Text"/>.</summary>
+    public ulong Id => field != 0 ? field : field = IdOf(Text);
+
+    public static ulong IdOf(ByteString text) => XxHash3.HashToUInt64(text.Span);
+
     /// <summary>Returns why a value would be misread, as a clause that names the member; null if it is read as written.</summary>
     /// <param name="value">The value.</param>
     /// <param name="writer">The <see cref="Text"/> of the build that has written it; empty if that is not known.</param>
     public string? FindMisreading(ReadOnlyMemory<byte> value, ByteString writer)
     {
-        var id = writer.IsEmpty ? 0
-            : writer == Text ? _reader.Id
-            : NamedShape.Of(new StoredShape(_reader.Stored) { Text = writer }, _reader.Version).Id;
+        var id = writer.IsEmpty ? 0 : writer == Text ? _reader.Id : IdOf(writer);
         return _comparisons.WhyMisread(_reader, value, id, writer);
     }
 }

@@ -21,7 +21,9 @@ internal static class OmittedDefaults
 
     public static void Overrule(JsonTypeInfo json)
     {
-        foreach (var property in json.Properties.Where(one => AreAskedFor(one) && !AllFields.IsOptional(one)))
-            property.ShouldSerialize = null;
+        foreach (var property in json.Properties.Where(one => AreAskedFor(one) && AllFields.IsStored(json, one)))
+        {
+            if (!AllFields.IsOptional(property)) property.ShouldSerialize = null;
+        }
     }
 }

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -24,10 +26,7 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
     /// <exception cref="ActorDefinitionException">A member would be lost, although its object may still be there.</exception>
     public byte[] AddTo(byte[] written, byte[] known, bool mayLose = false)
     {
-        var options = new JsonDocumentOptions { MaxDepth = contracts.Reading.MaxDepth };
-        using var storedJson = JsonDocument.Parse(state, options);
-        using var knownJson = JsonDocument.Parse(known, options);
-        using var writtenJson = JsonDocument.Parse(written, options);
+        using JsonDocument storedJson = Parse(state), knownJson = Parse(known), writtenJson = Parse(written);
         var found = new Findings();
         Merge(storedJson.RootElement, knownJson.RootElement, writtenJson.RootElement, found);
         if (!mayLose && FindLost(found) is { } lost) throw WouldLose(lost);
@@ -58,6 +57,28 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
     public static ActorDefinitionException WouldLose(string member) => new(
         $"The command would lose the stored member {member}, which this build lacks; the state is unchanged. Use a build that "
         + $"has it, or put [FormerMember(\"{member}\")] on the type that had it if its data is given up.");
+
+    /// <summary>Returns what all objects of the type of a value have in common in JSON.</summary>
+    public string TypeOf(ReadOnlyMemory<byte> value)
+    {
+        using var json = Parse(value);
+        return TypeOf(json.RootElement);
+    }
+
+    /// <summary>Returns the same for each object that one text has and an earlier one lacks.</summary>
+    public HashSet<string> TypesAdded(ReadOnlyMemory<byte> earlier, ReadOnlyMemory<byte> later)
+    {
+        using JsonDocument before = Parse(earlier), after = Parse(later);
+        var old = ObjectsIn(before.RootElement).Select(CollectionHandle.Without);
+        return [.. ObjectsIn(after.RootElement).ExceptBy(old, CollectionHandle.Without).Select(TypeOf)];
+    }
+
+    private JsonDocument Parse(ReadOnlyMemory<byte> json) =>
+        JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = contracts.Reading.MaxDepth });
+
+    private string TypeOf(JsonElement value) => value.ValueKind == JsonValueKind.Object
+        ? $"{DiscriminatorOf(value)} {string.Join(' ', MembersOf(value).Keys)}"
+        : "";
 
     private void Merge(JsonElement stored, JsonElement known, JsonElement written, Findings found)
     {
@@ -109,8 +130,10 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
     /// </summary>
     private string? FindLost(Findings found)
     {
-        string TypeOf(JsonElement value) => $"{DiscriminatorOf(value)} {string.Join(' ', MembersOf(value).Keys)}";
-        var added = found.Dropped.Count == 0 ? [] : found.Added.SelectMany(ObjectsIn).Select(TypeOf).ToHashSet();
+        var rows = RowScopes.IsStoring ? RowScopes.Current?.Written : null;
+        HashSet<string> added = found.Dropped.Count == 0
+            ? []
+            : [.. found.Added.SelectMany(ObjectsIn).Select(TypeOf), .. rows?.Select(TypeOf) ?? []];
         return found.Lost ?? found.Dropped.Where(one => added.Contains(TypeOf(one.Owner))).SelectMany(one => one.Members)
             .Concat(found.Kept.SelectMany(one => one.Members).Where(HasReferences)).Select(one => one.Name).FirstOrDefault();
     }

@@ -7,7 +7,6 @@ using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
-using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
@@ -265,7 +264,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         try
         {
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
-            return typeof(T) == typeof(NoResult) ? default! : Catalog.Codec.ReadShared<T>(result);
+            return typeof(T) == typeof(NoResult) ? default! : Catalog.Shapes.Results.Read<T>(result, message);
         }
         catch (Exception e) when (Outcomes.Of(e) is { } outcome && !outcome.IsFinal())
         {

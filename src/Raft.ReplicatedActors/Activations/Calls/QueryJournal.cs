@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
@@ -16,6 +17,9 @@ internal sealed class QueryJournal
 
     /// <summary>The journal of a callee travels in commands, so further answers leave only their hashes.</summary>
     private const int MaxOutcomeBytes = 64 << 10;
+
+    /// <summary>Further answers keep only a hash of their result's shape, so a build with another one can't use them.</summary>
+    private const int MaxShapeBytes = 16 << 10;
 
     /// <summary>Further dates in the arguments of a query must be the same in each run.</summary>
     private const int MaxDates = 4;
@@ -40,6 +44,7 @@ internal sealed class QueryJournal
     private readonly List<(AwaitedCall? Command, int Answers)> _commands = [];
     private readonly List<Thrown> _causes = [];
     private long _bytes;
+    private long _shapeBytes;
     private bool _hasDiverged;
 
     /// <param name="earlier">What earlier runs have left; their commands are ignored.</param>
@@ -88,7 +93,8 @@ internal sealed class QueryJournal
     public void End(AwaitedCall query, Outcome outcome)
     {
         if (outcome.Setback != Setback.None || outcome is { HasFailed: true, Thrown: null }) return;
-        var bytes = new Outcome(outcome) { Position = null }.ToByteString();
+        var answer = new Outcome(outcome) { Position = null, ResultShape = ByteString.Empty };
+        var bytes = answer.ToByteString();
         var hash = XxHash3.HashToUInt64(bytes.Span);
         lock (_lock)
         {
@@ -97,6 +103,7 @@ internal sealed class QueryJournal
             if (query.HasAnswerHash || room < 0) return;
             var kept = _bytes + bytes.Length <= MaxOutcomeBytes ? bytes : ByteString.Empty;
             _bytes += kept.Length;
+            if (!kept.IsEmpty && !outcome.ResultShape.IsEmpty) kept = WithShape(answer, outcome.ResultShape);
             var position = room > 0 ? query.Position : Overflow;
             _new.Add(new AwaitedCall(query) { Position = position, AnswerHash = hash, Outcome = kept });
         }
@@ -151,6 +158,13 @@ internal sealed class QueryJournal
             var followed = _earlier.Values.Concat(_new.Take(last.Answers));
             return [.. followed.Where(query => !_causes.Contains(Outcome.Parser.ParseFrom(query.Outcome).Thrown))];
         }
+    }
+
+    private ByteString WithShape(Outcome answer, ByteString shape)
+    {
+        if ((_shapeBytes += shape.Length) <= MaxShapeBytes) answer.ResultShape = shape;
+        else answer.ResultShapeId = ShapeCheck.IdOf(shape);
+        return answer.ToByteString();
     }
 
     private AwaitedCall? Take(AwaitedCall asked, bool mayHaveMoved)

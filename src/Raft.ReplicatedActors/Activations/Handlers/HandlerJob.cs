@@ -482,6 +482,7 @@ internal abstract class HandlerJob(
     private void Return(Handled handled, ActorInstance? instance)
     {
         if (!IsAbandoned) instance?.Actor.Enter(null);
+        if (handled.Outcome.HasResult && !IsDurable) Catalog.Shapes.Results.Describe(handled.Outcome, call, Handler);
         var next = instance is null || IsAbandoned || IsImport ? null
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null

@@ -7,7 +7,6 @@ using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations.Rows;
 
-
 /// <summary>
 /// Keeps the members that stored elements have and this build lacks, through one command. They follow an element's object. If the
 /// command drops that, they go to the new element that <see cref="ElementPairs"/> would pair with it in an ordinary state.
@@ -58,22 +57,22 @@ internal sealed class ElementHeirs(StateCodec codec)
     /// <exception cref="ActorDefinitionException">An element may have a successor, but it is not clear which.</exception>
     public void Complete(RowChanges changes, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
-        if (_new.Count == 0 || _legacies.Count == 0) return;
+        if (_legacies.Count == 0) return;
         var (former, now, origins) = (HandlesIn(before.Span), HandlesIn(after.Span), new CollectionOrigins(before, after));
         var (keys, moved) = (changes.Rows.Select(row => row.Key).ToHashSet(), changes.Rows.ToLookup(row => row.Value, IdOf));
         var kept = changes.Rows.Where(row => _kept.ContainsKey(row.Value)).ToLookup(row => _kept[row.Value], IdOf);
+        bool HasLeft(ElementRow row) => keys.Contains(row.Key) || origins.IsReplaced(IdOf(row)) || !now.ContainsKey(IdOf(row));
 
         // Reading an element again takes note of the collections within it.
         var dropped = _legacies.Values.ToArray()
-            .Where(one => one.Row.Key.Length == 0
-                || (former.ContainsKey(IdOf(one.Row)) && (keys.Contains(one.Row.Key) || origins.IsReplaced(IdOf(one.Row)))))
+            .Where(one => one.Row.Key.Length == 0 || (former.ContainsKey(IdOf(one.Row)) && HasLeft(one.Row)))
             .Where(one => !kept[one.Members.Stored].Concat(moved[one.Row.Value]).Any(id => origins.Had(id, one.Row)))
             .ToDictionary(one => one, one => one.Known());
 
         Pair((row, known, handles) => Encoding.UTF8.GetString(known.Span) + PlaceOf(row, known, handles));
         Pair((row, known, _) => Encoding.UTF8.GetString(known.Span) + row.Name);
         Pair(PlaceOf);
-        RequireNoLoss(changes, dropped.Keys);
+        RequireNoLoss(changes, dropped, before, after);
 
         void Pair(Func<ElementRow, ReadOnlyMemory<byte>, Dictionary<string, CollectionHandle>, string> markOf)
         {
@@ -106,13 +105,18 @@ internal sealed class ElementHeirs(StateCodec codec)
     }
 
     /// <summary>An element that is gone may have been changed or moved instead, if another one of its type is new.</summary>
-    private void RequireNoLoss(RowChanges changes, IEnumerable<Legacy> dropped)
+    private void RequireNoLoss(
+        RowChanges changes, Dictionary<Legacy, byte[]> dropped, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
+        if (dropped.Count == 0) return;
+        var inState = dropped.Keys.First().Members.TypesAdded(before, after);
         var added = changes.Rows.Where(row => _new.Contains(row.Value)).Select(row => row.Shape).ToHashSet();
         var moved = changes.Rows.Where(row => !_new.Contains(row.Value))
             .Select(row => _kept.TryGetValue(row.Value, out var stored) ? UnsafeByteOperations.UnsafeWrap(stored) : row.Value)
             .ToHashSet();
-        if (dropped.FirstOrDefault(one => added.Contains(one.Shape)
+        bool MayHaveHeir(Legacy one) => added.Contains(one.Shape)
+            || (one.Row.Key.Length > 0 && inState.Count > 0 && inState.Contains(one.Members.TypeOf(dropped[one])));
+        if (dropped.Keys.FirstOrDefault(one => MayHaveHeir(one)
             && !moved.Contains(UnsafeByteOperations.UnsafeWrap(one.Members.Stored))) is { } lost)
             throw UnknownMembers.WouldLose(lost.Members.Names.First());
     }

@@ -58,6 +58,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     public ISet<string>? UnknownNames { get; set; }
 
+    public IEnumerable<ReadOnlyMemory<byte>> Written =>
+        _changes.Rows.From("").Select(row => row.Value.Value.Memory).Where(element => !element.IsEmpty);
+
     public bool Has(CollectionHandle handle) =>
         _stamps.TryGetValue(handle.Id, out var stamps) && stamps.First <= handle.Stamp && handle.Stamp <= stamps.Last;
 
@@ -149,7 +152,8 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     /// <exception cref="ActorDefinitionException">The changes are too large, or the state has a collection twice.</exception>
     public RowChanges? ChangesFor(ReadOnlyMemory<byte> state)
     {
-        if (_stamps.Count == 0 || CollectionHandle.In(state.Span, _stamps.ContainsKey) is not [_, ..] found) return null;
+        if (_stamps.Count == 0) return null;
+        var found = CollectionHandle.In(state.Span, _stamps.ContainsKey);
         var (changes, ids) = (new RowChanges(), new HashSet<string>(StringComparer.Ordinal));
         foreach (var (_, handle) in found)
             changes.Collections.Add(ids.Add(handle.Id) && handle.Stamp == _stamps[handle.Id].Last ? handle.Id : throw Shared());
@@ -166,6 +170,7 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
             throw new ActorDefinitionException(
                 $"{kind.Name} would change {changes.Rows.Count} elements, and one command can change {MaxRows}; its state is "
                 + "unchanged. Spread the work over several commands.");
+        if (found.Count == 0) return null;
         return changes.Rows.Sum(row => (long)row.Value.Length + row.Name.Length) <= Changes.MaxBytes
             ? changes
             : throw Changes.TooLarge((ActorJob)job!);

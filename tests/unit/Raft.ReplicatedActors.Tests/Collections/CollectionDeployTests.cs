@@ -242,6 +242,20 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void A_command_fails_if_it_moves_an_element_with_unknown_members_between_the_state_and_its_rows()
+    {
+        var things = new Things<Desk<SignedLine>>();
+        things.Change("a", state => (state.Open, state.Done) = ([new("one", "ann")], [new("two", "bob")]));
+        var older = things.Deploy<Desk<Line>>();
+
+        Fails.With<ActorFailedException>(
+            "would lose", () => older.Change("a", state => (state.Done, state.Open) = ([.. state.Done, .. state.Open], [])));
+        Fails.With<ActorFailedException>(
+            "would lose", () => older.Change("a", state => (state.Open, state.Done) = ([.. state.Open, .. state.Done], [])));
+        older.Change("a", state => (state.Open, state.Done) = ([], []));
+    }
+
+    [Fact]
     public void An_equal_element_gets_the_unknown_members_of_one_that_was_never_read_and_a_different_one_is_refused()
     {
         var things = new Things<Rows<Newer.Line>>();
@@ -341,6 +355,12 @@ public sealed class CollectionDeployTests
     {
         public StoredList<T> Lines { get; set; } = [];
         public StoredDictionary<string, int> Counts { get; } = [];
+    }
+
+    internal sealed class Desk<T>
+    {
+        public List<T> Open { get; set; } = [];
+        public StoredList<T> Done { get; set; } = [];
     }
 
     internal sealed class OnlyCounts

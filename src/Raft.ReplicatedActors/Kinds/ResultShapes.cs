@@ -1,0 +1,56 @@
+using System.Collections.Concurrent;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Kinds;
+
+/// <summary>
+/// Keeps a caller from misreading the result of another build. A call names the shape that its caller expects, and the answer
+/// has a shape only if that is another one, or if a later build may get the same answer. Thread-safe.
+/// </summary>
+/// <param name="codec">The program's codec.</param>
+internal sealed class ResultShapes(StateCodec codec)
+{
+    private readonly ConcurrentDictionary<Type, ShapeCheck> _checks = new();
+
+    /// <summary>Returns <see cref="Call.ResultShape"/> for a call.</summary>
+    public ulong IdFor(MessageHandler handler) => handler.Result is { } type ? CheckOf(type).Id : 0;
+
+    /// <summary>Gives an answer the shape of its result, if its caller needs that.</summary>
+    public void Describe(Outcome answer, Call call, MessageHandler handler)
+    {
+        if (answer.Result.IsEmpty || handler.Result is not { } type) return;
+        var own = CheckOf(type);
+        if (call.ResultShape != own.Id || call.Chain.Count > 0) answer.ResultShape = own.Text;
+    }
+
+    /// <param name="result">What <see cref="Outcomes.ResultOf(Outcome)"/> has returned.</param>
+    /// <param name="message">The command or query.</param>
+    /// <exception cref="ActorDefinitionException">This build can't read the result, or would misread it.</exception>
+    public T Read<T>(ReadOnlyMemory<byte> result, object message)
+    {
+        if (Written.TryGet<Outcome>(result, out var answer)) result = answer.Result.Memory;
+        if (Written.TryGet<T>(result, out var shared)) return shared;
+        var own = CheckOf(typeof(T));
+        var why = answer is { ResultShapeId: not 0 and var id } && id != own.Id
+            ? "a build with another type of result has answered, in an earlier attempt"
+            : own.FindMisreading(result, answer is { ResultShape.IsEmpty: false } ? answer.ResultShape : own.Text);
+        try
+        {
+            return why is null ? codec.ReadShared<T>(result) : throw Misread(message, why);
+        }
+        catch (FormatException e)
+        {
+            throw Misread(message, e.Message.TrimEnd('.'));
+        }
+    }
+
+    private static ActorDefinitionException Misread(object message, string why) => new(
+        (message is ICommand
+            ? $"The command {StoredName.Of(message.GetType()).Short} has taken effect, but this build would misread its result"
+            : $"This build would misread the answer to {StoredName.Of(message.GetType()).Short}")
+        + $": {why}. Undo the change, and use a new method for the new form.");
+
+    private ShapeCheck CheckOf(Type type) => _checks.GetOrAdd(type, static (one, with) => new ShapeCheck(with, one), codec);
+}
