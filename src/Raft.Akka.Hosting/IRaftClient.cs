@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
@@ -39,6 +38,7 @@ public static class StateMachineCalls
     /// <param name="key">Identifies the command if the caller sends it again; null if it does not.</param>
     /// <param name="cancellationToken">Stops waiting, not the command.</param>
     /// <exception cref="RaftClientException">The type says whether the command was applied.</exception>
+    /// <exception cref="FormatException">The command was applied, but this build would misread its result.</exception>
     public static async Task<TResult> ProposeAsync<TCommand, TResult, TQuery, TAnswer>(
         this IRaftClient<RaftStateMachine<TCommand, TResult, TQuery, TAnswer>> client,
         TCommand command,
@@ -51,7 +51,7 @@ public static class StateMachineCalls
             : group.ProposeAsync(bytes, cancellationToken)).ConfigureAwait(false);
         try
         {
-            return client.Codec.Read<TResult>(new ReadOnlySequence<byte>(applied.Result));
+            return new ExactCodec(client.Codec).Read<TResult>(applied.Result, ReadAs.Extensible);
         }
         catch (FormatException) when (applied.Result.IsEmpty)
         {
@@ -85,9 +85,9 @@ public static class StateMachineCalls
     {
         try
         {
-            return (codec is StateCodec ? WithoutNulls : codec).Write(command);
+            return (codec is StateJson ? WithoutNulls : codec).Write(command);
         }
-        catch (ActorDefinitionException e) when (codec is StateCodec)
+        catch (ActorDefinitionException e) when (codec is StateJson)
         {
             throw new RequestRefusedException($"This {typeof(TCommand).Name} can't be sent: {e.Message}");
         }

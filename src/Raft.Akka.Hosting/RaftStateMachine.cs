@@ -50,12 +50,16 @@ public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswe
     /// <param name="empty">The state before the first command. It must be the same on all nodes, and in all later builds.</param>
     /// <exception cref="ActorDefinitionException">JSON does not keep one of the types.</exception>
     protected RaftStateMachine(TState empty)
-        : base(Checked.Value) => State = empty;
+        : base(new StateJson(Checked.Value))
+    {
+        State = empty;
+        Exact.AddToSnapshots(typeof(TState));
+    }
 
     /// <summary>The state. Only <c>Apply</c> may change it.</summary>
     public TState State { get; protected set; }
 
-    /// <summary>It is not used: the client throws if a node can't read its command.</summary>
+    /// <summary>It is not used: the client throws if the leader can't read its command.</summary>
     protected sealed override TResult Unreadable => default!;
 
     /// <inheritdoc/>
@@ -63,8 +67,13 @@ public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswe
         snapshot.Write(Checked.Value.WriteState(State, _unknownMembers).Span);
 
     /// <inheritdoc/>
-    public sealed override void Restore(ReadOnlySequence<byte> snapshot) =>
-        State = Checked.Value.ReadState<TState>(snapshot.ToArray(), out _unknownMembers);
+    public sealed override void Restore(ReadOnlySequence<byte> snapshot)
+    {
+        var bytes = snapshot.ToArray();
+        var state = Checked.Value.ReadState<TState>(bytes, out var unknown);
+        Exact.Require(bytes, state, ReadAs.Extensible, Exact.SnapshotCodes);
+        (State, _unknownMembers) = (state, unknown);
+    }
 
     internal sealed override ReadOnlyMemory<byte> WriteUnreadable() => default;
 }

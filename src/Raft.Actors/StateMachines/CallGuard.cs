@@ -119,8 +119,11 @@ internal sealed class CallGuard
         _watchdog.Leave();
         if (!context.IsUnreadable || _hasWarned) return result;
         _hasWarned = true;
-        _log.Warning("{Node} can't read {Command} of group {Group}, and ignores it and others like it. If they are valid, run a "
-            + "build that reads them before a snapshot drops them.", _limits.Node, Describe(context), _limits.Group);
+        _log.Warning(
+            "{Node} can't read {Command} of group {Group}, and {Treatment} it and others like it. If they are valid, run a build "
+            + "that reads them before a snapshot drops them. {Why}",
+            _limits.Node, Describe(context), _limits.Group, context.Misreading is null ? "ignores" : "applies what it can of",
+            context.Misreading ?? "");
         return result;
     }
 

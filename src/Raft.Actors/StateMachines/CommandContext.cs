@@ -134,6 +134,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>Whether the state machine could not read the command.</summary>
     internal bool IsUnreadable { get; set; }
 
+    /// <summary>If it has applied such a command all the same: what it has misread, as a sentence.</summary>
+    internal string? Misreading { get; set; }
+
     /// <summary>Whether replicas don't compare the result, because another program may give another one.</summary>
     internal bool MayDiffer { get; set; }
 

@@ -6,7 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Raft.Actors.StateMachines;
 
 /// <summary>Writes JSON with System.Text.Json.</summary>
-public sealed class JsonRaftCodec : IRaftCodec
+public sealed class JsonRaftCodec : IRaftCodec, IJsonCodec
 {
     private readonly Func<Type, JsonTypeInfo?> _typeInfo;
     private readonly string _source;
@@ -59,6 +59,10 @@ public sealed class JsonRaftCodec : IRaftCodec
     /// <summary>Returns how values of a type are written and read; null if the context lacks the type.</summary>
     internal JsonTypeInfo? Find(Type type) => _typeInfo(type);
 
-    private JsonTypeInfo<T> TypeInfo<T>() => _typeInfo(typeof(T)) as JsonTypeInfo<T>
-        ?? throw new ArgumentException($"Add [JsonSerializable(typeof({typeof(T).Name}))] to {_source}.");
+    JsonTypeInfo IJsonCodec.ContractOf(Type type) => ContractOf(type);
+
+    private JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)ContractOf(typeof(T));
+
+    private JsonTypeInfo ContractOf(Type type) =>
+        _typeInfo(type) ?? throw new ArgumentException($"Add [JsonSerializable(typeof({type.Name}))] to {_source}.");
 }

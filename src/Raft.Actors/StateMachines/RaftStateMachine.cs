@@ -31,13 +31,29 @@ namespace Raft.Actors.StateMachines;
 /// <typeparam name="TResult">The type of their results.</typeparam>
 /// <typeparam name="TQuery">The type of all queries.</typeparam>
 /// <typeparam name="TAnswer">The type of their answers.</typeparam>
-/// <param name="codec">Writes and reads the values.</param>
-public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaftCodec codec) : IStateMachine, IHasCodec
+public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer> : IStateMachine, IHasCodec
 {
-    /// <summary>Writes and reads the values.</summary>
-    protected IRaftCodec Codec => codec;
+    private readonly CheckedCommands _commands;
 
-    IRaftCodec IHasCodec.Codec => codec;
+    /// <summary>Creates a state machine.</summary>
+    /// <param name="codec">Writes and reads the values.</param>
+    protected RaftStateMachine(IRaftCodec codec)
+    {
+        Exact = new ExactCodec(codec);
+        _commands = new CheckedCommands(Exact, typeof(TCommand), bytes => Exact.Read<TCommand>(bytes, ReadAs.Request));
+    }
+
+    /// <summary>
+    /// Writes and reads the values. While a node restores a snapshot, a <see cref="JsonRaftCodec"/> throws rather than lose or
+    /// alter a stored member.
+    /// </summary>
+    protected IRaftCodec Codec => Exact;
+
+    internal ExactCodec Exact { get; }
+
+    IRaftCodec IHasCodec.Codec => Exact.Plain;
+
+    CheckedCommands IHasCodec.Commands => _commands;
 
     /// <inheritdoc cref="IStateMachine.Apply"/>
     /// <returns>The result for the client.</returns>
@@ -48,8 +64,8 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaft
     protected abstract TAnswer Query(TQuery query);
 
     /// <summary>
-    /// The result of a command that the codec can't read, perhaps because a newer version of the program sent it. The state must
-    /// not change.
+    /// The result of a command that the codec can't read, and that a leader of release 0.5 or earlier has appended. Later leaders
+    /// refuse such a command. The state must not change.
     /// </summary>
     protected abstract TResult Unreadable { get; }
 
@@ -62,30 +78,23 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaft
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        TCommand? typed = default;
-        try
-        {
-            typed = codec.Read<TCommand>(new ReadOnlySequence<byte>(command));
-            (context.CommandType, context.IsUnreadable) = (typed?.GetType(), typed is null);
-        }
-        catch (FormatException)
-        {
-            // An exception would stop this node and all others, for good.
-            context.IsUnreadable = true;
-        }
-
-        return context.IsUnreadable ? WriteUnreadable() : codec.Write(Apply(context, typed!));
+        if (!_commands.TryRead(context, command, out TCommand typed)) return WriteUnreadable();
+        context.CommandType = typed!.GetType();
+        return Exact.Plain.Write(Apply(context, typed));
     }
 
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) =>
-        codec.Write(Query(codec.Read<TQuery>(new ReadOnlySequence<byte>(query))));
+        Exact.Plain.Write(Query(Exact.Read<TQuery>(query, ReadAs.Request)));
 
-    internal virtual ReadOnlyMemory<byte> WriteUnreadable() => codec.Write(Unreadable);
+    internal virtual ReadOnlyMemory<byte> WriteUnreadable() => Exact.Plain.Write(Unreadable);
 }
 
-/// <summary>A state machine whose clients can use its codec.</summary>
+/// <summary>A typed state machine.</summary>
 internal interface IHasCodec
 {
+    /// <summary>The codec for its clients.</summary>
     IRaftCodec Codec { get; }
+
+    CheckedCommands Commands { get; }
 }

@@ -29,7 +29,7 @@ internal static class SnapshotFormat
         Now = ToMilliseconds(head.Now),
         Limits = UnsafeByteOperations.UnsafeWrap(head.Limits.Encode()),
         Hashes = head.Hashes is { } hashes ? ToProto(hashes) : null,
-        Types = head.Types is { } types ? ToProto(types) : null,
+        Types_ = head.Types is { } types ? ToProto(types) : null,
         HasMore = head.HasMore,
     };
 
@@ -62,7 +62,7 @@ internal static class SnapshotFormat
             Effects = [.. proto.Effects.Select(FromProto)],
             HasMore = proto.HasMore,
             Hashes = proto.Hashes is { } hashes ? FromProto(hashes) : null,
-            Types = proto.Types is { } types ? FromProto(types) : null,
+            Types = proto.Types_ is { } types ? FromProto(types) : null,
         };
     }
 

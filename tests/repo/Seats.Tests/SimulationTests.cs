@@ -46,6 +46,7 @@ public sealed class SimulationTests
         {
             0 => Command(new OpenShow("hamlet", Seats)),
             1 => Command(new CancelBooking("hamlet", random.Next(1, 60))),
+            2 => new(RequestType.Command, """{"$type":"unknown"}"""u8.ToArray(), "garbage"),
             _ => Command(new BookSeats("hamlet", $"c{client}", [random.Next(1, Seats + 1), random.Next(1, Seats + 2)])),
         };
 
@@ -59,6 +60,7 @@ public sealed class SimulationTests
         /// <summary>A second customer gets a seat only if a cancellation may have come between.</summary>
         public override long Verify(IReadOnlyList<Operation> history)
         {
+            Assert.DoesNotContain(history, o => o.Outcome == OperationOutcome.Done && o.Request.Tag is null);
             var results = history.Where(o => o.Outcome == OperationOutcome.Done).OrderBy(o => o.Index)
                 .Select(o => (o.Index, Result: JsonSerializer.Deserialize(o.Result.Span, SeatJson.Default.SeatResult)));
             var cancelled = history.Where(o => o.Outcome != OperationOutcome.NotDone)

@@ -130,6 +130,9 @@ internal sealed class StateMachineLink(
         : IsLagging ? LogIndex.Min(match, _queue.LagsAt)
         : match;
 
+    /// <summary>The content of the first entry of this node's term as a leader.</summary>
+    public ReadOnlyMemory<byte> Announcement => Capabilities.Commands?.Announcement(settings.MaxCommandBytes) ?? default;
+
     /// <summary>Returns the applied commands among some entries that are known to have published nothing.</summary>
     public IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogEntry> entries) =>
         changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));

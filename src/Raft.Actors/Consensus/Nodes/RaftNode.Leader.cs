@@ -43,7 +43,7 @@ internal sealed partial class RaftNode
         _handlers.Snapshots.GiveUpReception();
         state.BeginRound(Now);
         _handlers.Transfer.OnElected(Now);
-        leader.Replicator.Append(EntryKind.NoOp);
+        leader.Replicator.Append(EntryKind.NoOp, _machine.Announcement);
         leader.Replicator.StartHeartbeatTimer();
         CatchUpTo(state.FirstIndexOfTerm);
     }

@@ -47,6 +47,8 @@ internal sealed class ProposalIntake(
         {
             if (ProposalGuard.Problem(proposal, node.Settings) is { } problem)
                 Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
+            else if (WhyUnreadable(proposal) is { } misread)
+                Refuse(proposal, new RequestRefused(proposal.RequestId, misread) { Code = RefusalCodes.Unreadable }, "invalid");
             else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
                 RefuseUnlessWeighed(proposal, noSpace);
             else if (machine.Leases?.Refusal(proposal) is { } tooMany)
@@ -62,6 +64,9 @@ internal sealed class ProposalIntake(
         refusals?.Send();
         if (reads.HoldsRefusals) reads.BeginReadRound();
     }
+
+    private string? WhyUnreadable(Proposal proposal) =>
+        proposal.Kind == EntryKind.Command ? machine.Capabilities.Commands?.Refusal(proposal.Command) : null;
 
     private bool HasSuccessor() =>
         leader.PreferredSuccessor(transfer.Preference, state.CommitIndex, node.Now) is not null;

@@ -65,7 +65,7 @@ internal sealed class LeaderReads(
     /// <returns>False if the caller must send the refusal.</returns>
     public bool TryHoldRefusal(Proposal proposal, ClientReply refusal, int uncommitted)
     {
-        if (refusal is RequestRefused || proposal.Origin is not { } origin) return false;
+        if (refusal is RequestRefused { Code: not RefusalCodes.Unreadable } || proposal.Origin is not { } origin) return false;
         if (origin is SessionCommand && !proposal.IsRepeated) return false;
         if (2L * (_refusals.Count + _reads.Count + machine.Unanswered) >= node.Settings.MaxPendingReads) return false;
         var command = new RefusedCommand(origin, Digest.Of(proposal.Command.Span), refusal);

@@ -217,6 +217,9 @@ internal static class RefusalCodes
 
     /// <summary>A leader of an earlier release has appended the command, so its idempotency key is used up.</summary>
     public const string UnknownCommand = "unknown-command";
+
+    /// <summary>A typed state machine would misread the command. An earlier build may have applied it.</summary>
+    public const string Unreadable = "unreadable-command";
 }
 
 /// <summary>

@@ -57,7 +57,7 @@ public enum EntryKind
 /// <param name="Index">The entry's log index.</param>
 /// <param name="Term">Term of the leader that created the entry.</param>
 /// <param name="Kind">The purpose of the entry.</param>
-/// <param name="Command">The bytes for the state machine; empty for a no-op.</param>
+/// <param name="Command">The bytes for the state machine. A no-op has some only at the start of a typed one's term.</param>
 public sealed record LogEntry(LogIndex Index, Term Term, EntryKind Kind, ReadOnlyMemory<byte> Command)
 {
     /// <summary>The most bytes that an encoded entry has besides its command and its origin.</summary>

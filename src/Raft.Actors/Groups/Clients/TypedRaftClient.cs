@@ -1,4 +1,3 @@
-using System.Buffers;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -6,7 +5,8 @@ namespace Raft.Actors.Clients;
 
 /// <summary>
 /// Sends typed commands and queries to the group of a <see cref="RaftStateMachine{TCommand,TResult,TQuery,TAnswer}"/>. The
-/// methods throw what those of <see cref="IRaftClient"/> throw. Thread-safe.
+/// methods throw what those of <see cref="IRaftClient"/> throw, and <see cref="FormatException"/> if the request was carried out,
+/// but its result would be misread. Thread-safe.
 /// </summary>
 /// <typeparam name="TCommand">The type of all commands.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
@@ -16,6 +16,8 @@ namespace Raft.Actors.Clients;
 /// <param name="codec">Writes and reads the values, as the state machine's codec does.</param>
 public sealed class RaftClient<TCommand, TResult, TQuery, TAnswer>(IRaftClient client, IRaftCodec codec)
 {
+    private readonly ExactCodec _exact = new(codec);
+
     /// <inheritdoc cref="IRaftClient.ProposeAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
     public async Task<Applied<TResult>> ProposeAsync(TCommand command, CancellationToken cancellationToken = default) =>
         Typed(await client.ProposeAsync(codec.Write(command), cancellationToken).ConfigureAwait(false));
@@ -46,5 +48,5 @@ public sealed class RaftClient<TCommand, TResult, TQuery, TAnswer>(IRaftClient c
     private Applied<TResult> Typed(Applied<ReadOnlyMemory<byte>> applied) =>
         new(applied.Index, applied.Term, Read<TResult>(applied.Result));
 
-    private T Read<T>(ReadOnlyMemory<byte> result) => codec.Read<T>(new ReadOnlySequence<byte>(result));
+    private T Read<T>(ReadOnlyMemory<byte> result) => _exact.Read<T>(result, ReadAs.Extensible);
 }

@@ -12,7 +12,7 @@ namespace Raft.Actors.Catalog;
 /// were down.
 /// </summary>
 internal sealed class GroupCatalog()
-    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Json), IHasCapabilities
+    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Lenient), IHasCapabilities
 {
     /// <summary>The topic of changes of the <see cref="PlacementTable"/>; no group can have this id.</summary>
     private const string TableTopic = "(placement)";

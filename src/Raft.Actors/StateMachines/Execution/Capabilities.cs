@@ -45,6 +45,9 @@ internal sealed record Capabilities
 
     public SkipPolicy? Skipping { get; init; }
 
+    /// <summary>Its commands are typed.</summary>
+    public CheckedCommands? Commands { get; init; }
+
     /// <summary>Returns how many bytes a command would add to the state now, at most. Less than 0 if it frees space.</summary>
     public Func<ReadOnlyMemory<byte>, long>? GrowthOf { get; init; }
 
@@ -54,7 +57,8 @@ internal sealed record Capabilities
     /// <summary>Returns what a state machine declares, and what follows from its interfaces.</summary>
     public static Capabilities Of(IStateMachine machine)
     {
-        var own = (machine as IHasCapabilities)?.Capabilities ?? new Capabilities();
+        var own = (machine as IHasCapabilities)?.Capabilities
+            ?? new Capabilities { Commands = (machine as IHasCodec)?.Commands };
         if (machine is StoredStateMachine stored) own = own with { Stored = stored.State };
         if (machine is ICanonicalStateMachine) own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine) };
         return own with { Sized = machine as ISizedStateMachine, Deciding = machine as IDecidingStateMachine };

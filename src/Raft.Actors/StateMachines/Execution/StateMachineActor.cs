@@ -142,6 +142,7 @@ internal sealed class StateMachineActor(
         replies.Send();
         changes.Announce();
         KeepSkips();
+        if (capabilities.Commands?.TakeSnapshotWish() == true) Context.Parent.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);
         _waitsForEffects = null;
@@ -166,6 +167,7 @@ internal sealed class StateMachineActor(
         if (entry.Index != _lastApplied.Next())
             throw new InvalidOperationException($"Entry {entry.Index} can't be applied after entry {_lastApplied}.");
         _lastApplied = entry.Index;
+        capabilities.Commands?.OnEntry(entry);
         var reply = _state.Apply(entry);
         RequireStore();
         if (hasDiverged) changes.Withhold(entry.Index);
@@ -212,7 +214,7 @@ internal sealed class StateMachineActor(
         {
             _writingSince = telemetry.SnapshotBegins();
             var state = WholeState.CaptureOf(machine);
-            var all = new JoinedCapture(_state.CaptureMetadata(), state);
+            var all = new JoinedCapture(_state.CaptureMetadata(capabilities.Commands?.Capture()), state);
             _writing = new SnapshotWriting(++_captures, _lastApplied, all, partBytes);
             WritePart(_writing);
         });
@@ -297,7 +299,7 @@ internal sealed class StateMachineActor(
         Context.Parent.Tell(Progress());
     }
 
-    private StateRestoring NewRestoring() => new(_state, machine, capabilities.Stored?.Tables, _committer);
+    private StateRestoring NewRestoring() => new(_state, machine, capabilities, _committer);
 
     private void ConfirmParts()
     {
@@ -312,6 +314,7 @@ internal sealed class StateMachineActor(
         telemetry.SnapshotEnds("restore", _readingSince);
         _lastApplied = index;
         _state.OnRestored(index);
+        capabilities.Commands?.OnRestored();
         changes.OnRestored(index);
         _committer?.OnRestored();
         if (!isArriving) Context.Parent.Tell(Progress());

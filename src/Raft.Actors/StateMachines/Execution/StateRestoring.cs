@@ -1,4 +1,5 @@
 using Raft.Actors.GroupStates;
+using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 
@@ -13,18 +14,19 @@ internal sealed class StateRestoring
     private readonly StateTables? _tables;
     private readonly SnapshotReading _reading;
     private readonly StoreCommitter? _committer;
+    private readonly CheckedCommands? _commands;
     private long _bytes;
     private int _unconfirmed;
 
     /// <param name="state">The group's state.</param>
     /// <param name="machine">The state machine.</param>
-    /// <param name="tables">Its tables; null if it has none.</param>
+    /// <param name="capabilities">What it can do.</param>
     /// <param name="committer">Null if the state can't have a store.</param>
-    public StateRestoring(GroupState state, IStateMachine machine, StateTables? tables, StoreCommitter? committer)
+    public StateRestoring(GroupState state, IStateMachine machine, Capabilities capabilities, StoreCommitter? committer)
     {
-        (_state, _tables, _committer) = (state, tables, committer);
-        _reading = new SnapshotReading(state.RestoreSnapshotMetadata, machine);
-        if (tables is not null) _reading.BeginAtOnce();
+        (_state, _tables, _commands, _committer) = (state, capabilities.Stored?.Tables, capabilities.Commands, committer);
+        _reading = new SnapshotReading(RestoreMetadata, machine);
+        if (_tables is not null) _reading.BeginAtOnce();
     }
 
     /// <summary>The snapshot of which a part was read last.</summary>
@@ -67,5 +69,11 @@ internal sealed class StateRestoring
         if (IsCommittable && _committer is { IsFull: true }) return 0;
         (var parts, _unconfirmed) = (_unconfirmed, 0);
         return parts;
+    }
+
+    private void RestoreMetadata(SessionsState part, bool isFirst)
+    {
+        _state.RestoreSnapshotMetadata(part, isFirst);
+        if (isFirst) _commands?.OnRestoring(part.Types);
     }
 }

@@ -1,0 +1,92 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>A codec that writes JSON, and tells how.</summary>
+internal interface IJsonCodec : IRaftCodec
+{
+    JsonTypeInfo ContractOf(Type type);
+}
+
+/// <summary>What a value is read for.</summary>
+internal enum ReadAs
+{
+    /// <summary>A command or query that has just arrived. It may be of a newer build.</summary>
+    Request,
+
+    /// <summary>A committed command, or a snapshot. A member that is not read is lost.</summary>
+    Stored,
+
+    /// <summary>A result, or a state whose reader keeps the members that it does not know.</summary>
+    Extensible,
+}
+
+/// <summary>
+/// Reads a value as it was written, or throws. JSON reads almost anything without an error, so the value is written again and
+/// compared. Any other codec decides by itself what it can read. Thread-safe.
+/// </summary>
+/// <param name="plain">The program's codec.</param>
+internal sealed class ExactCodec(IRaftCodec plain) : IRaftCodec
+{
+    private ImmutableHashSet<Type> _inSnapshots = [];
+
+    public IRaftCodec Plain => plain;
+
+    /// <summary>Those of the build that wrote the snapshot which is being restored; null at other times.</summary>
+    public JsonCodes? SnapshotCodes { get; set; }
+
+    /// <summary>Returns the codes of a type, as <see cref="JsonCodes.Parse"/> reads them.</summary>
+    public byte[] CodesOf(Type type) => JsonCodes.Describe(plain as IJsonCodec, [type]);
+
+    /// <summary>The same for the types that this has written.</summary>
+    public byte[] CodesOfSnapshots() => JsonCodes.Describe(plain as IJsonCodec, _inSnapshots);
+
+    public void AddToSnapshots(Type type) => ImmutableInterlocked.Update(ref _inSnapshots, all => all.Add(type));
+
+    /// <inheritdoc/>
+    public void Write<T>(IBufferWriter<byte> bytes, T value)
+    {
+        AddToSnapshots(typeof(T));
+        plain.Write(bytes, value);
+    }
+
+    /// <inheritdoc/>
+    public T Read<T>(ReadOnlySequence<byte> bytes)
+    {
+        // What Apply reads out of a command must have the same outcome in every release.
+        if (SnapshotCodes is null) return plain.Read<T>(bytes);
+        AddToSnapshots(typeof(T));
+        return Read<T>(bytes.IsSingleSegment ? bytes.First : bytes.ToArray(), ReadAs.Stored, SnapshotCodes);
+    }
+
+    /// <exception cref="FormatException">The value would be misread.</exception>
+    public T Read<T>(ReadOnlyMemory<byte> bytes, ReadAs purpose, JsonCodes? writers = null)
+    {
+        var value = plain.Read<T>(new ReadOnlySequence<byte>(bytes));
+        Require(bytes, value, purpose, writers);
+        return value;
+    }
+
+    /// <param name="bytes">The bytes.</param>
+    /// <param name="value">What was read from them.</param>
+    /// <param name="purpose">What for.</param>
+    /// <param name="writers">The codes of the build that wrote them; null if they are not known.</param>
+    /// <exception cref="FormatException">The value is misread.</exception>
+    public void Require<T>(ReadOnlyMemory<byte> bytes, T value, ReadAs purpose, JsonCodes? writers = null)
+    {
+        if (plain is not IJsonCodec json) return;
+        var (contract, written, codes) = (json.ContractOf(typeof(T)), plain.Write(value), writers ?? JsonCodes.Unknown);
+        var looksAtCodes = codes.HaveChangedIn(contract) || (purpose == ReadAs.Request && JsonCodes.HasEnums(contract));
+        if (!looksAtCodes && bytes.Span.SequenceEqual(written.Span)) return;
+        var comparison = new JsonComparison(purpose, codes);
+        var why = comparison.Find(contract, bytes, written);
+
+        // An initializer such as Guid.NewGuid() would give each replica another value.
+        if (why is null && comparison.HasNewData && new JsonComparison(ReadAs.Extensible, JsonCodes.Unknown)
+            .Find(contract, written, plain.Write(plain.Read<T>(new ReadOnlySequence<byte>(bytes)))) is { } unsteady)
+            why = $"it lacks a member whose initial value is not always the same, so {unsteady}";
+        if (why is not null) throw new FormatException($"{JsonComparison.NameOf(typeof(T))} would be misread: {why}.");
+    }
+}
