@@ -105,6 +105,13 @@ public abstract class ReplicatedActor
     /// <summary>Gives a new actor a state that it shares with nothing.</summary>
     internal abstract void CopyNewState(IRaftCodec codec);
 
+    /// <summary>Returns the bytes of the state, and those of another new one.</summary>
+    internal abstract (ReadOnlyMemory<byte> Own, ReadOnlyMemory<byte> Another) WriteBesideNewState(IRaftCodec codec);
+
+    /// <summary>Lets the object work on a copy of its new state.</summary>
+    /// <returns>What gives it the state back that its constructor has set, or else another new one.</returns>
+    internal abstract Action LendNewState(IRaftCodec codec);
+
     /// <inheritdoc cref="IStateCodec.HashOf"/>
     internal abstract ulong? HashState(IStateCodec codec);
 
@@ -230,6 +237,20 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         {
             // A state of its own need not be valid before its first command has filled it.
         }
+    }
+
+    internal sealed override (ReadOnlyMemory<byte> Own, ReadOnlyMemory<byte> Another) WriteBesideNewState(IRaftCodec codec) =>
+        (codec.Write(Own), codec.Write(NewState()));
+
+    internal sealed override Action LendNewState(IRaftCodec codec)
+    {
+        var (own, isAssigned) = (Own, Assignments > 0);
+        if (isAssigned) CopyNewState(codec);
+        return () =>
+        {
+            Own = isAssigned ? own : NewState();
+            CopyNewState(codec);
+        };
     }
 
     internal sealed override ulong? HashState(IStateCodec codec) => HasNoParts ? 0 : codec.HashOf(_state);

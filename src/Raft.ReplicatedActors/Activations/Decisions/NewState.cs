@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Raft.Actors.Formatting;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 
@@ -17,7 +18,7 @@ internal static class NewState
 
     public static Handled Of(ActorJob job, ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
-        var isNew = job.HasNewState(actor);
+        var isNew = job.HasNewState(actor) && !ShowsDrawnValue(job, actor, result.Span);
         var (state, shape) = actor.Unreadable is null ? job.SaveState(actor) : (default, Versions(job).Current);
         var change = Changes.Of(job, state, shape, context, isNew);
         if (actor.Unreadable is { } why && !change.IsDeleted) throw why;
@@ -45,6 +46,26 @@ internal static class NewState
     }
 
     private static StateVersions Versions(ActorJob job) => job.Catalog.Shapes.StatesOf(job.Kind);
+
+    /// <summary>
+    /// Whether a result has a value that another new state lacks, such as a random id. Its caller relies on that, so it is stored.
+    /// </summary>
+    private static bool ShowsDrawnValue(ActorJob job, ReplicatedActor actor, ReadOnlySpan<byte> result)
+    {
+        if (result.IsEmpty) return false;
+        using var rows = Versions(job).HasRows ? RowScopes.EnterNone() : default(RowScopes.Entered?);
+        var (own, another) = actor.WriteBesideNewState(job.Catalog.Codec);
+        if (own.Span.SequenceEqual(another.Span)) return false;
+        if (Versions(job).Current.Shape.Types is null) return true;
+        Utf8JsonReader mine = new(own.Span), other = new(another.Span);
+        while (mine.Read())
+        {
+            var isSame = other.Read() && mine.ValueSpan.SequenceEqual(other.ValueSpan);
+            if (!isSame && result.IndexOf(mine.ValueSpan) >= 0) return true;
+        }
+
+        return false;
+    }
 
     private static Handled Complete(ActorJob job, Handled handled, object? state)
     {

@@ -407,6 +407,7 @@ internal abstract class HandlerJob(
 
         // It may ask an outside service.
         SharedRead?.End();
+        var restore = IsQuery && Before is null ? instance.Actor.LendNewState(Catalog.Codec) : null;
         (_isActivating, instance.Actor.HasUsedState) = (true, false);
         await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
         (_isActivating, instance.HasRunActivation) = (false, true);
@@ -414,6 +415,7 @@ internal abstract class HandlerJob(
         // A query sees only what is committed, whether its object is new or not.
         (instance.Loaded, instance.WantsTimers) = (null, WantsTimers);
         if (IsQuery && Before is { } before) Load(instance, before);
+        else if (instance.Actor.HasUsedState) restore?.Invoke();
     }
 
     /// <summary>The activation is over, and the handler is next. An immutable state is compared by its members instead.</summary>

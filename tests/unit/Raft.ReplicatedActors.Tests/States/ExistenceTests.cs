@@ -7,7 +7,7 @@ namespace Raft.ReplicatedActors.Tests.States;
 /// <summary>An actor begins with its first change, from a state of its own, and takes none after its deletion.</summary>
 public sealed class ExistenceTests : IDisposable
 {
-    private readonly Bank _bank = new(actors => actors.Add<Basket>().Add<Member>(), decides: true);
+    private readonly Bank _bank = new(actors => actors.Add<Basket>().Add<Member>().Add<Ticket>(), decides: true);
 
     private ActorHandle<Basket> Ann => _bank.Actors.Get<Basket>("ann");
 
@@ -30,6 +30,24 @@ public sealed class ExistenceTests : IDisposable
         Assert.Equal(creates, await Ann.AskAsync(new Exists()));
         Assert.Equal(creates, await _bank.Actors.ListAsync<Basket>().AnyAsync());
     }
+
+    [Theory]
+    [InlineData("id", true)]
+    [InlineData("link", true)]
+    [InlineData("owner", false)]
+    public async Task A_random_initial_value_is_stored_once_a_command_returns_it(string member, bool creates)
+    {
+        var ticket = _bank.Actors.Get<Ticket>("7");
+
+        var answer = await ticket.AskAsync(new Run([member]));
+
+        Assert.Equal(creates, await ticket.AskAsync(new Exists()));
+        Assert.Equal(answer, await ticket.AskAsync(new Show(member)));
+    }
+
+    [Fact]
+    public async Task A_query_of_an_actor_that_does_not_exist_misses_what_the_activation_has_changed() =>
+        Assert.Equal("", await _bank.Actors.Get<Member>("ann").AskAsync(new Show("email")));
 
     [Fact]
     public async Task An_actor_that_does_not_exist_keeps_its_object_between_commands()
@@ -97,6 +115,8 @@ public sealed class ExistenceTests : IDisposable
 
     public sealed record Exists : IQuery<bool>;
 
+    public sealed record Show(string Member) : IQuery<string>;
+
     public sealed class Line
     {
         public int Count { get; set; }
@@ -155,5 +175,33 @@ public sealed class ExistenceTests : IDisposable
     public sealed class Member : ReplicatedActor<MemberState>
     {
         public string Handle(Run run) => State.Email = run.Steps[0];
+
+        public string Handle(Show show) => State.Email;
+
+        protected override Task OnActivateAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(State.Email = "nobody@example.com");
+    }
+
+    public sealed class TicketState
+    {
+        public Guid Id { get; set; } = Guid.NewGuid();
+
+        public string Owner { get; set; } = "nobody";
+
+        public StoredList<Line> Lines { get; } = [];
+    }
+
+    public sealed class Ticket : ReplicatedActor<TicketState>
+    {
+        public bool Handle(Exists exists) => Context.Exists;
+
+        public string Handle(Run run) => Handle(new Show(run.Steps[0]));
+
+        public string Handle(Show show) => show.Member switch
+        {
+            "id" => $"{State.Id}",
+            "link" => $"/tickets/{State.Id}",
+            _ => State.Owner,
+        };
     }
 }
