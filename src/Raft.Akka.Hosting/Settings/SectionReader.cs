@@ -100,7 +100,7 @@ internal sealed class SectionReader
         if (_given.FirstOrDefault(one => !_known.ContainsKey(one.Key)) is not { } unknown) return;
         var nearest = _known.MinBy(known => Math.Min(
             Spelling.Distance(unknown.Key, known.Key), 1 + Spelling.Distance(unknown.Key, known.Key.Split(':')[^1])));
-        throw Wrong(unknown.First().Key, $"is not a setting. Did you mean {_path}:{nearest.Value}?");
+        throw Wrong(unknown.First().Key, Spelling.NoSetting(unknown.Key, $"Did you mean {_path}:{nearest.Value}?"));
     }
 
     public static string Normal(string key) => string.Concat(key.Where(letter => letter is not ('-' or '_'))).ToUpperInvariant();

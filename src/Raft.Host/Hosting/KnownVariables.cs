@@ -51,7 +51,7 @@ internal static class KnownVariables
             && !IsOfKubernetes(name, names)
         let nearest = All.MinBy(known => Spelling.Distance(name.ToUpperInvariant(), known))
         orderby name
-        select $"{name} is not a setting. Did you mean {nearest}? Otherwise remove it, or name it without RAFT_.";
+        select $"{name} {Spelling.NoSetting(name, $"Did you mean {nearest}? Otherwise remove it, or name it without RAFT_.")}";
 
     /// <summary>For each service of a namespace, Kubernetes sets NAME_SERVICE_HOST, NAME_SERVICE_PORT… and NAME_PORT….</summary>
     private static bool IsOfKubernetes(string name, string[] names) => names

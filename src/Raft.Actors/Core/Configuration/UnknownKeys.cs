@@ -35,7 +35,8 @@ internal sealed class UnknownKeys(string? first) : IExtension
         from key in items.SelectMany(item => Leaves(item.Key, item.Value))
         where !Known.Contains($"raft.{key}")
         let nearest = Known.MinBy(known => Spelling.Distance($"raft.{key.ToLowerInvariant()}", known))!
-        select $"{section}.{key} is not a setting. Did you mean {section}{nearest["raft".Length..]}? Otherwise remove it.";
+        let guess = $"Did you mean {section}{nearest["raft".Length..]}? Otherwise remove it."
+        select $"{section}.{key} {Spelling.NoSetting(key, guess)}";
 
     private static IEnumerable<string> Leaves(string path, HoconValue value) =>
         value.IsObject() ? Items(value).SelectMany(item => Leaves($"{path}.{item.Key}", item.Value)) : [path];

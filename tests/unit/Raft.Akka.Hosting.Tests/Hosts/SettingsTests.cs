@@ -13,6 +13,7 @@ public sealed class SettingsTests
 {
     [Theory]
     [InlineData("Member=n1=127.0.0.1:1", "Raft:Member is not a setting. Did you mean Raft:Members?")]
+    [InlineData("IdempotencyRetention=1m", "Raft:IdempotencyRetention is no longer a setting")]
     [InlineData("Token=x", "Raft:Token is not a setting. Did you mean Raft:Api:Token?")]
     [InlineData("Members=n1=127.0.0.1:1,n2=127.0.0.1:2", "Raft:NodeId must name this node among the members: n1 or n2.")]
     [InlineData("Members=n1", "Raft:Members is wrong: ")]

@@ -64,6 +64,7 @@ public sealed class SpellingTests
     }
 
     [Theory]
+    [InlineData("raft.idempotency-retention = 1m", "raft.idempotency-retention is no longer a setting")]
     [InlineData("raft.max-session = 777", "raft.max-session is not a setting. Did you mean raft.max-sessions?")]
     [InlineData("raft.client.requestTimeout = 1s", "Did you mean raft.client.request-timeout?")]
     [InlineData("raft.groups.orders.prevote = on", "Did you mean raft.groups.orders.pre-vote?")]
