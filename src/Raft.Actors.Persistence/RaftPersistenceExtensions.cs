@@ -50,11 +50,12 @@ public static class RaftPersistenceExtensions
             DefaultJournal.Keep(builder.AddSetup(new DefaultJournal(PersistenceGroups.Journal)));
         }
 
+        var numbered = options.Raft + (raft => raft.NumberedAs = PersistenceGroups.Stem);
         foreach (var group in Names(options))
         {
             // A failed write stops its actor, so writes wait out an election or a restart.
             builder.AddHocon($"raft.groups.{group}.client.request-timeout = 25s", HoconAddMode.Append);
-            builder.WithRaft(group, options.Raft, _ => new PersistenceMachine());
+            builder.WithRaft(group, numbered, _ => new PersistenceMachine());
         }
 
         return builder.WithHealthCheck(

@@ -20,6 +20,21 @@ internal static class NodeRows
         connection.Command($"SELECT DISTINCT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds])
             .ReadAll(row => (row.GetString(0), row.GetInt64(1))).ToDictionary();
 
+    /// <summary>Returns the replicas' journals that begin with a text and are not deleted. It skips from name to name.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static IReadOnlyList<string> StoredWith(NpgsqlConnection connection, string prefix) => connection.Command(
+            $"""
+            WITH RECURSIVE names (id) AS (
+              SELECT MIN(persistence_id) FROM {Table} WHERE persistence_id >= $1
+              UNION ALL
+              SELECT (SELECT MIN(persistence_id) FROM {Table} WHERE persistence_id > id) FROM names WHERE starts_with(id, $1))
+            SELECT id FROM names WHERE starts_with(id, $1) AND (SELECT identifier = {RaftSerializer.Id} AND NOT deleted
+              FROM {Table} WHERE persistence_id = id ORDER BY sequence_number DESC LIMIT 1)
+            """,
+            [prefix],
+            PostgresSession.WholeTableSeconds)
+        .ReadAll(row => row.GetString(0));
+
     /// <summary>Returns the owners of those journals that have events, ordered by name.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public static IReadOnlyList<JournalOwner> Owners(NpgsqlConnection connection, string[] persistenceIds)

@@ -45,6 +45,13 @@ internal sealed class PostgresDatabase
           PRIMARY KEY (persistence_id, sequence_number))
         """;
 
+    /// <summary>A table that the user may not read can't have the journals that it has written.</summary>
+    private const string TableElsewhere = $"""
+        SELECT format('%I.%I', nspname, relname) FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+        WHERE relname = '{Table}' AND nspname <> ALL (current_schemas(true)) AND has_table_privilege(pg_class.oid, 'SELECT')
+        ORDER BY 1 LIMIT 1
+        """;
+
     /// <summary>
     /// A server that hears nothing from a client ends its session, and with it its locks, after 11 to 15 seconds. Nothing else
     /// may end an idle session. Older servers lack some of the settings. A session that has set <c>synchronous_commit</c> keeps
@@ -102,7 +109,7 @@ internal sealed class PostgresDatabase
     /// exist.
     /// </summary>
     /// <returns>A connection outside of the pool. A command that takes too long ends it.</returns>
-    /// <exception cref="UnusableJournalException">A commit would not be durable.</exception>
+    /// <exception cref="UnusableJournalException">A commit would not be durable, or another schema has the table.</exception>
     /// <exception cref="NpgsqlException">The server can't be reached, or refuses the connection or the table.</exception>
     public NpgsqlConnection OpenForWriting()
     {
@@ -184,6 +191,12 @@ internal sealed class PostgresDatabase
         connection.Scalar(SetSession);
         if (Durability.Read(connection).Problem is { } problem)
             throw new UnusableJournalException($"{Name} {problem}");
-        if (connection.Scalar($"SELECT to_regclass('{Table}')::text") is DBNull) connection.Scalar(CreateTable);
+        if (connection.Scalar($"SELECT to_regclass('{Table}')::text") is not DBNull) return;
+        if (connection.Scalar(TableElsewhere) is string other)
+            throw new UnusableJournalException(
+                $"{Name} has the table {other}, and none in the search path, so the node would begin empty. If that is its data, "
+                + $"correct Search Path in the connection string. If not, run: CREATE TABLE SCHEMA.{Table} (LIKE {other} "
+                + "INCLUDING ALL)");
+        connection.Scalar(CreateTable);
     }
 }

@@ -86,7 +86,7 @@ internal sealed class PostgresMonitor : INodeJournal
         var monitor = new PostgresMonitor(database, dataFolder, host);
         try
         {
-            monitor.Begin(persistenceId, known: [persistenceId], hasOneGroup: true);
+            monitor.Begin(persistenceId, known: [persistenceId]);
             return monitor;
         }
         catch
@@ -110,6 +110,22 @@ internal sealed class PostgresMonitor : INodeJournal
 
         _nodes[persistenceId] = true;
         return Marks?.Losses.Join(persistenceId) ?? _noted!.GetValueOrDefault(persistenceId);
+    }
+
+    public IReadOnlyList<string> StoredWith(string prefix)
+    {
+        try
+        {
+            return Database.Try(_host, () =>
+            {
+                using var connection = Database.OpenForReading();
+                return NodeRows.StoredWith(connection, prefix);
+            });
+        }
+        catch (UnusableJournalException e)
+        {
+            throw new RaftConfigurationException(e.Message, e);
+        }
     }
 
     /// <summary>Without a folder, the record would be lost together with the events.</summary>
@@ -195,7 +211,7 @@ internal sealed class PostgresMonitor : INodeJournal
     }
 
     /// <summary>Locks the first journal and releases it again, for the plugin.</summary>
-    private void Begin(string first, string[] known, bool hasOneGroup = false)
+    private void Begin(string first, string[] known)
     {
         lock (_once)
         {
@@ -210,20 +226,9 @@ internal sealed class PostgresMonitor : INodeJournal
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
                 Marks?.Begin(first, highest);
-                if (highest.Values.Sum() == 0) WarnOfOtherJournal(session, first, prefix: "");
-                else if (hasOneGroup) WarnOfOtherJournal(session, first, first.Split('/')[0] + "/");
                 return NodeRows.NotedLosses(connection);
             });
         }
-    }
-
-    /// <summary>A new data folder can't tell a misspelt group or cluster from a further one in the same database.</summary>
-    private void WarnOfOtherJournal(PostgresSession session, string journal, string prefix)
-    {
-        static string NodeOf(string name) => name.Split(name.Contains('/', StringComparison.Ordinal) ? '/' : '-')[^1];
-        var inUse = session.NamesWith(prefix).Where(name => !name.StartsWith("before-", StringComparison.Ordinal));
-        if (inUse.FirstOrDefault(name => name != journal && NodeOf(name) == NodeOf(journal)) is { } other)
-            _host.Warn($"{Database.Name} has {other}, but this node uses {journal}. If its data is missing, correct the name.");
     }
 
     private void Mark(PostgresMarks marks)

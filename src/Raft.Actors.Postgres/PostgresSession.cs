@@ -13,7 +13,7 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     private const string Table = PostgresDatabase.Table;
 
     /// <summary>How long a command may take that visits all events of several journals.</summary>
-    private const int WholeTableSeconds = 3600;
+    public const int WholeTableSeconds = 3600;
 
     /// <summary>Locks are those of a database; a schema of it can have a table of its own.</summary>
     private const string Key = "hashtextextended(current_schema() || '/' || $1, 0)";

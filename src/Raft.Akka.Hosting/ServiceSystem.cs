@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
 using Raft.Actors.Remote;
@@ -47,7 +48,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
                 Configure((AkkaConfigurationBuilder)present.ImplementationFactory!(provider), provider));
         }
 
-        services.AddHostedService(provider => new EarlyStart(provider, () => isConfigured, raft));
+        services.AddHostedService(provider => new EarlyStart(provider, () => isConfigured));
     }
 
     /// <summary>Returns what <c>AddAkka</c> has registered; null if the application has no ActorSystem.</summary>
@@ -124,7 +125,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     /// <summary>Akka.Hosting would log a folder that can't be used several times, so it is opened before that starts.</summary>
     private sealed class EarlyStart : IHostedService
     {
-        public EarlyStart(IServiceProvider provider, Func<bool> isConfigured, RaftBuilder raft)
+        public EarlyStart(IServiceProvider provider, Func<bool> isConfigured)
         {
             _ = provider.GetRequiredService<AkkaConfigurationBuilder>();
             if (!isConfigured())
@@ -136,20 +137,28 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
             PrivateFolder.MarkKeys(settings.OwnCertificates);
-            if (ForgottenData.WhyGroupsAreOverlooked(started, raft.ActorsNameIn(settings), log) is not { } why)
-            {
-                ServiceFolder.Claim(JournalSetup.FolderOf(started));
-                return;
-            }
-
-            // The journal is closed in order, and its folder is free for the next start.
-            started.Terminate().GetAwaiter().GetResult();
-            throw new RaftConfigurationException(why);
+            if (!settings.IsClient) RequireAllData(started);
+            ServiceFolder.Claim(JournalSetup.FolderOf(started));
         }
 
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        private static void RequireAllData(ActorSystem system)
+        {
+            try
+            {
+                RaftGroups.Get(system);
+            }
+            catch (RaftConfigurationException e)
+            {
+                // The journal is closed in order, and its folder is free for the next start.
+                system.Terminate().GetAwaiter().GetResult();
+                var why = StoredJournals.Reword(e.Message, key => $"Raft:{ServiceSettings.NameOf(key)}");
+                throw new RaftConfigurationException(why, e);
+            }
+        }
 
         private static ActorSystem Start(IServiceProvider provider)
         {

@@ -44,13 +44,14 @@ internal static class GroupsDocument
 
     public static RouteDocument Drop => new("dropGroup", "Groups", "Drop a group and delete its data")
     {
-        Description = "Each node deletes the data of the group, immediately or at its next start. This can't be undone.",
+        Description = "Each node deletes the data of the group, immediately or at its next start. This can't be undone. "
+            + "Without placement, a group that has left the code is deleted only on the node that gets the request.",
         Parameters = [ApiDocument.Path("name", "The group.", Name)],
         Answer = "The group is dropped.",
         Problems = new Dictionary<int, string>
         {
             [404] = "There is no such group.",
-            [409] = "The group belongs to the program (`WithRaft`). Nothing was changed.",
+            [409] = "The program of this or another node still has the group. Nothing was changed.",
             [503] = "The system group has no leader. Nothing was changed. Try again after `Retry-After` seconds.",
             [504] = "The system group did not confirm the request in time. List the groups before you repeat it: "
                 + "another group may have the name by now.",

@@ -13,6 +13,7 @@ internal sealed class PersistenceGroups : IExtension
 {
     public const string Journal = "akka.persistence.journal.raft";
     public const string SnapshotStore = "akka.persistence.snapshot-store.raft";
+    public const string Stem = "persistence";
 
     private readonly GroupClient[] _groups;
     private readonly Task?[] _openings;
@@ -35,7 +36,7 @@ internal sealed class PersistenceGroups : IExtension
 
     public static PersistenceGroups Of(ActorSystem system) => system.GetOrAdd(own => new PersistenceGroups(own));
 
-    public static string NameOf(int group) => $"persistence-{group}";
+    public static string NameOf(int group) => $"{Stem}-{group}";
 
     /// <summary>This is a stored format.</summary>
     /// <exception cref="ArgumentException">The id is not valid Unicode, so no group can have it.</exception>

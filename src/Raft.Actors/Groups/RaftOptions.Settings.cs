@@ -318,6 +318,17 @@ public sealed partial class RaftOptions
     /// </summary>
     public long? StateCacheBytes { get; set; }
 
+    /// <summary>
+    /// The name in <see cref="JournalCluster"/> once more, to let a cluster begin in a database that has only others. No default.
+    /// </summary>
+    public string? NewJournalCluster { get; set; }
+
+    /// <summary>
+    /// Stored groups, and kinds of groups created at run time, that the program no longer names, separated by commas. Any other
+    /// such group stops the start. No default.
+    /// </summary>
+    public string? UnusedGroups { get; set; }
+
     internal IEnumerable<(string Key, object? Value)> Keys =>
     [
         ("node-id", NodeId),
@@ -392,5 +403,7 @@ public sealed partial class RaftOptions
         ("state-store", StateStore),
         ("state-store-after-bytes", StateStoreAfterBytes),
         ("state-cache-bytes", StateCacheBytes),
+        ("new-journal-cluster", NewJournalCluster),
+        ("unused-groups", UnusedGroups),
     ];
 }

@@ -64,6 +64,9 @@ public sealed partial class RaftOptions
     /// <summary>Whether <c>raft.groups</c> may have sections of other groups; configurations of earlier releases can.</summary>
     internal bool IgnoresOtherSections { get; set; }
 
+    /// <summary>The NAME of a group among NAME-0, NAME-1, … whose user checks their number; null for any other.</summary>
+    internal string? NumberedAs { get; set; }
+
     /// <summary>The keys that are set, for the group's section of the configuration.</summary>
     /// <param name="group">The group.</param>
     internal Config ToConfig(GroupId group) => RaftConfig.SectionOf(group, HoconText.Object(Keys.Concat(Client.Keys)));

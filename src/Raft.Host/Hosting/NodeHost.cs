@@ -96,7 +96,7 @@ internal sealed class NodeHost : IAsyncDisposable
         // The section of the group overrides raft, even as a fallback.
         if (settings is not null) System.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
         RoleHooks.Start(System, Options.Hooks, _groupId, Data.Node);
-        var groups = RaftGroups.Get(System);
+        var groups = GetGroups();
         try
         {
             // Akka.Hosting would print a failure with its stack.
@@ -108,6 +108,21 @@ internal sealed class NodeHost : IAsyncDisposable
         }
 
         await _hosted.StartAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the groups of the process, without starting them.</summary>
+    /// <exception cref="RaftConfigurationException">The node would overlook stored data.</exception>
+    public RaftGroups GetGroups()
+    {
+        try
+        {
+            return RaftGroups.Get(System);
+        }
+        catch (RaftConfigurationException e)
+        {
+            var why = e.Message.Replace("give the program that name", "give RAFT_GROUP that name", StringComparison.Ordinal);
+            throw new RaftConfigurationException(StoredJournals.Reword(why, RaftKeys.VariableOf), e);
+        }
     }
 
     /// <summary>The options of the node.</summary>

@@ -4,7 +4,6 @@ using Raft.Actors.Inspection;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
-using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
@@ -30,10 +29,9 @@ internal sealed class OwnJournals(INodeJournals journals, GroupJournal own) : IN
         if (other is not null && !groups.Contains(own.Group.Value))
             return $"The data folder {folder} has the group {other}, not {own.Group}. If your data is in {other}, set RAFT_GROUP "
                 + "to that. If not, move the folder away, and repeat any restore with RAFT_GROUP.";
-        if (other is not null)
-            ProgramLog.Warn($"The folder also has the group {other}. If it isn't a service's and keys are gone, set RAFT_GROUP.");
         var (names, setting) = journals is not PostgresJournals ? (inFile, "RAFT_JOURNAL_CLUSTER")
             : (inDatabase, "RAFT_CLUSTER (or RAFT_JOURNAL_CLUSTER, if the node had that)");
-        return new JournalNames(folder, names, node.Value).WhyOverlooked([$"{own.JournalCluster}"], setting, ProgramLog.Warn);
+        return new JournalNames(folder, names, node.Value)
+            .WhyOverlooked(group => group == own.Group.Value ? $"{own.JournalCluster}" : null, setting);
     }
 }

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Groups;
-using Raft.Actors.Hosting;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Addresses;
@@ -54,7 +53,7 @@ internal sealed class RunningNode : IRunningSystem
             var halted = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
             node.System.ActorOf(Props.Create(() => new HaltListener(node.Self.Id, halted)));
             var names = new KnownNames(node.Data.Folder, node.KnownMembers, new HostPort(node.Self.Host, node.Self.Port));
-            if (RaftGroups.Get(node.System).Runtime.Starter.NodesOfCluster is { } directory) names.Guard(directory);
+            if (node.GetGroups().Runtime.Starter.NodesOfCluster is { } directory) names.Guard(directory);
             await node.StartAsync().ConfigureAwait(false);
             tools?.Invoke(node.System, node.Group, node.Client);
             var joined = AkkaMembership.Join(node.System, Joining(node, names, former));

@@ -21,6 +21,11 @@ internal interface IReportingJournal
     /// <summary>The persistence ids of the nodes that have used the journal's folder. Ask before a node starts.</summary>
     IEnumerable<string> Names { get; }
 
+    /// <summary>Returns the journals that begin with a text. A database also has those that other folders have used.</summary>
+    /// <exception cref="Configuration.RaftConfigurationException">The database can't be read.</exception>
+    IReadOnlyList<string> StoredWith(string prefix) =>
+        [.. Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
+
     /// <summary>Measures the disk for diagnostics.</summary>
     IDiskProbe Disk { get; }
 

@@ -45,7 +45,7 @@ internal sealed partial class RaftNode
 
     private void Replay(RaftEvent e)
     {
-        if (_replay.LastSequenceNr == 0) _replay.BeginAt(LastSequenceNr, e is JournalBegun { IsSuccessor: true });
+        if (_replay.LastSequenceNr == 0) _replay.BeginAt(LastSequenceNr, e is JournalBegun);
         if (LastSequenceNr != _replay.LastSequenceNr + 1)
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the next one is event {LastSequenceNr}");
         try

@@ -117,6 +117,17 @@ internal sealed class CommandsAttribute(string key) : SettingAttribute(key)
         read.Text(Key).Length > 0 ? string.Join(',', read.Parsed(Key, CommandId.ParseList)) : "";
 }
 
+/// <summary>Names in one text, separated by commas; empty for none.</summary>
+internal sealed class NamesAttribute(string key) : SettingAttribute(key)
+{
+    public static string[] Split(string text) =>
+        text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    public override object Read(SettingsReader read) => Split(read.Text(Key)) is var names && names.All(NameRule.IsValid)
+        ? string.Join(',', names)
+        : throw new RaftConfigurationException($"{Key} must be names that are separated by commas, such as tickets,locks.");
+}
+
 /// <summary>A list of members, in any order.</summary>
 internal sealed class MembersAttribute(string key) : SettingAttribute(key)
 {

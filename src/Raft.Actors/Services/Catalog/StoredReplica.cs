@@ -20,6 +20,12 @@ internal sealed class StoredReplica(bool isCatalog)
     /// <summary>Its cluster; null if it has none.</summary>
     public ClusterId? Cluster { get; private set; }
 
+    /// <summary>Whose journal it is; null if it has no cluster.</summary>
+    public NodeId? Node { get; private set; }
+
+    /// <summary>The end of the system group's log.</summary>
+    public LogIndex LastIndex => _log is [.., var last] ? last.Index : _replay.Snapshot?.Last.Index ?? default;
+
     /// <summary>The state store that its newest snapshot names; null for none.</summary>
     public long? Store => _replay.Snapshot is { IsCheckpoint: true } checkpoint ? checkpoint.Store : null;
 
@@ -29,7 +35,7 @@ internal sealed class StoredReplica(bool isCatalog)
     /// <summary>Takes the next event.</summary>
     public void Add(RaftEvent e, long sequenceNr)
     {
-        if (_replay.LastSequenceNr == 0) _replay.BeginAt(sequenceNr, e is JournalBegun { IsSuccessor: true });
+        if (_replay.LastSequenceNr == 0) _replay.BeginAt(sequenceNr, e is JournalBegun);
         _isDamaged |= e is DamagedEvent || sequenceNr != _replay.LastSequenceNr + 1;
         try
         {
@@ -63,8 +69,8 @@ internal sealed class StoredReplica(bool isCatalog)
     {
         switch (e)
         {
-            case ClusterFormed formed: Cluster = formed.Cluster; break;
-            case ReadmissionSought sought: Cluster ??= sought.Formed.Cluster; break;
+            case ClusterFormed formed: (Cluster, Node) = (formed.Cluster, formed.Node); break;
+            case ReadmissionSought sought: (Cluster, Node) = (Cluster ?? sought.Formed.Cluster, sought.Formed.Node); break;
             case ClusterRecovered recovered: Cluster = recovered.Cluster; break;
             case EntriesAppended appended:
                 _hasEntries = true;
@@ -79,7 +85,7 @@ internal sealed class StoredReplica(bool isCatalog)
             case SnapshotEntriesSaved kept: _replay.Add(kept); break;
             case SnapshotSaved saved:
                 _isDamaged |= !_replay.IsWhole(saved, Term.Zero);
-                (Cluster, _snapshot) = (saved.Formed.Cluster, [.. _parts]);
+                (Cluster, Node, _snapshot) = (saved.Formed.Cluster, saved.Formed.Node, [.. _parts]);
                 _log = [.. saved.Kept is null ? saved.Entries : _replay.Kept];
                 foreach (var later in saved.Kept is null ? [] : _replay.LogEventsSince) Replay(later, sequenceNr);
                 _replay.Complete(saved);

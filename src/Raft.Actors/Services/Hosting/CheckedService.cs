@@ -14,7 +14,8 @@ internal sealed class CheckedService(RaftGroups groups, IReadOnlyList<string> ch
     public IReadOnlyList<CheckedGroup> List()
     {
         var entries = (groups.Cataloged?.Entries ?? []).ToLookup(entry => entry.Id);
-        var all = groups.All.Select(served => Describe(served, entries[served.Id].FirstOrDefault()))
+        var all = groups.All.Where(served => !entries[served.Id].Any(groups.Runtime.Unused.Contains))
+            .Select(served => Describe(served, entries[served.Id].FirstOrDefault()))
             .ToLookup(group => group.Self is not null);
         return [.. all[true], .. all[false].Take(ProcessReadiness.MaxAskedElsewhere)];
     }
@@ -48,6 +49,7 @@ internal sealed class CheckedService(RaftGroups groups, IReadOnlyList<string> ch
     }
 
     private bool IsHere(CatalogEntry entry) => entry is { IsDropped: false, IsFormed: true }
+        && !groups.Runtime.Unused.Contains(entry)
         && (entry.Placement?.Voters.Contains(groups.Self.Value) ?? entry.IsHostedBy(groups.Self));
 
     private CheckedGroup Describe(ServedGroup served, CatalogEntry? entry) => Reach(served, entry) with

@@ -68,7 +68,7 @@ internal sealed class FixedGroups(
 
     public Task<CatalogEntry> CreateAsync(string name, string kind, CancellationToken cancellationToken) => throw NoCatalog();
 
-    public Task<bool> DropAsync(string name, CancellationToken cancellationToken) => throw NoCatalog();
+    public Task<bool> DropAsync(string name, CancellationToken cancellationToken) => Task.FromResult(false);
 
     public IReadOnlyList<StartedGroup> Start() => [.. _groups.Values.Select(group => group.Value)];
 

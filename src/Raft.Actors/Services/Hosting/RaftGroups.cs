@@ -42,7 +42,9 @@ public sealed class RaftGroups : IExtension
 
     /// <summary>Gets the groups of an ActorSystem.</summary>
     /// <param name="system">The ActorSystem.</param>
-    /// <exception cref="RaftConfigurationException">Two calls of <c>WithRaft</c> name the same group.</exception>
+    /// <exception cref="RaftConfigurationException">
+    /// Two calls of <c>WithRaft</c> name the same group, or the node has data that its program or its settings would overlook.
+    /// </exception>
     public static RaftGroups Get(ActorSystem system) => system.GetOrAdd(own => new RaftGroups(own));
 
     /// <summary>The groups' names, as passed to <c>WithRaft</c>.</summary>
@@ -129,6 +131,10 @@ public sealed class RaftGroups : IExtension
     /// deletes its data; a process that is down does so when it runs again. A group that is created with the name later starts
     /// empty, but <c>WithRaft</c> can't use the name of its dropped group again.
     /// </summary>
+    /// <remarks>
+    /// Of any other group in <see cref="RaftOptions.UnusedGroups"/>, it deletes only this process's data, so call it in each.
+    /// That is refused while another node runs the group.
+    /// </remarks>
     /// <param name="name">The group's name.</param>
     /// <param name="cancellationToken">Stops waiting. The group may still be dropped.</param>
     /// <returns>Whether there was such a group.</returns>
@@ -137,11 +143,11 @@ public sealed class RaftGroups : IExtension
     /// The system group did not confirm the command. List the groups before you repeat the call: another group may have the name
     /// by now.
     /// </exception>
-    /// <exception cref="InvalidOperationException"><c>WithRaftGroups</c> was not called.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => Names.Contains(name)
+    public async Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => Names.Contains(name)
         ? throw new GroupRefusedException($"The group {name} belongs to the program (WithRaft), so it can't be dropped.")
-        : _groups.DropAsync(name, cancellationToken);
+        : await Runtime.Unused.TryDropAsync(name, FirstReplica).WaitAsync(cancellationToken).ConfigureAwait(false)
+            || await _groups.DropAsync(name, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Lists all groups that this process knows, first those of <c>WithRaft</c>.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -164,7 +170,9 @@ public sealed class RaftGroups : IExtension
     internal RaftGroup? Catalog => Cataloged?.SystemNode;
 
     /// <summary>This process's node id, in the first group.</summary>
-    internal NodeId Self => _groups.All.First().Group!.Settings.NodeId;
+    internal NodeId Self => FirstReplica.Settings.NodeId;
+
+    private RaftGroup FirstReplica => _groups.All.First().Group!;
 
     /// <summary>Returns whether the program names a group that the service does not have, as far as this process knows.</summary>
     internal bool Lacks(string name) => Runtime.Optional.Contains(name) && _groups.Find(name) is null;

@@ -44,7 +44,8 @@ internal sealed class RecoveryCoverage(NodeId node, IReadOnlyList<GroupId> named
         return lost.Count == 0 ? null : Describe(lost);
     }
 
-    private static IReadOnlyList<CatalogEntry> CatalogOf(StoredReplica? system)
+    /// <summary>Returns the entries of a stored catalogue; none if there is no whole one.</summary>
+    public static IReadOnlyList<CatalogEntry> CatalogOf(StoredReplica? system)
     {
         try
         {

@@ -22,10 +22,14 @@ internal sealed class ServiceRuntime
     private readonly OrderedDictionary<NamedSet, ISetHost> _hosts = [];
     private readonly bool _ignoresOtherSections;
 
-    /// <exception cref="RaftConfigurationException">The program names a group twice.</exception>
+    /// <exception cref="RaftConfigurationException">
+    /// The program names a group twice, or would overlook stored data.
+    /// </exception>
     public ServiceRuntime(ExtendedActorSystem system, RaftSetup program)
     {
         _system = system;
+        var stored = StoredJournals.Of(system, program);
+        stored?.RequireOwnNames();
         _backups = ServiceBackups.Prepare(system, program);
         Optional = new OptionalGroups(system, program, isFixed: group => !RaftConfig.IsPlaced(system.Settings.Config, group));
         var present = program.Without(Optional.All);
@@ -37,6 +41,7 @@ internal sealed class ServiceRuntime
                 ? $"The actors reserve the name {twice.Key}. Choose another; or if that group has data, set their Groups to 1."
                 : $"WithRaft names the group {twice.Key} twice; each group is started once.");
 
+        Unused = new UnusedGroups(system, program, _plan, stored);
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);
         var own = new FixedGroups(system, named.Except(_plan?.Groups ?? []), Optional, Starter.Start);
@@ -48,6 +53,8 @@ internal sealed class ServiceRuntime
     public IGroupSource Groups { get; }
 
     public OptionalGroups Optional { get; }
+
+    public UnusedGroups Unused { get; }
 
     public GroupStarter Starter { get; }
 

@@ -120,16 +120,8 @@ internal sealed class PlacedProcess : ICatalogEnvironment
 
     public async Task DeleteJournalAsync(CatalogEntry entry)
     {
-#pragma warning disable RS0030 // The number tells this journal from the former one.
-        var self = new Incarnation(Settings.NodeId, Random.Shared.NextInt64(1, long.MaxValue));
-#pragma warning restore RS0030
-        var newStart = entry.IsDropped ? null : new JournalBegun(entry.Id, self, IsSuccessor: true);
-        var (id, ended) = (JournalOf(entry), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        JournalSetup.JournalOf(_system)?.Join(id);
-        var stored = await StoredReplicas.ReadAsync(_system, id, isCatalog: false).ConfigureAwait(false);
-        StateStoreSetup.Delete(_system, Settings, id, (stored.Cluster, stored.Store));
-        _system.ActorOf(ActorProps.Create(() => new JournalDeletion(id, ended, newStart)));
-        await ended.Task.ConfigureAwait(false);
+        var newStart = entry.IsDropped ? null : new JournalBegun(entry.Id, ReplicaDeletion.Next(Settings), IsSuccessor: true);
+        await ReplicaDeletion.RunAsync(_system, Settings, JournalOf(entry), newStart).ConfigureAwait(false);
         KeptJournals.Of(_system).Remove(entry.Id);
     }
 

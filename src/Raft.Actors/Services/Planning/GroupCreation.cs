@@ -1,5 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Catalog;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 
 namespace Raft.Actors.Planning;
@@ -19,7 +20,7 @@ internal sealed class GroupCreation(PlannerContext context)
         var entered = context.Follower.Reader.Entries.Where(entry => entry.IsOfProgram || !entry.IsDropped)
             .Select(entry => entry.Name).ToHashSet();
         CatalogEntry[] missing = [.. context.Process.OfProgram
-            .Where(entry => !entered.Contains(entry.Name) && !WouldReplaceSet(entry)).Take(PlannerContext.MaxGroupsAtOnce)];
+            .Where(entry => !entered.Contains(entry.Name) && !MayReplace(entry)).Take(PlannerContext.MaxGroupsAtOnce)];
         if (missing.Length == 0 || !cluster.Members.All(node => cluster.Reports.GetValueOrDefault(node)?.HasLooked == true))
             return false;
         var exist = await Task.WhenAll(missing.Select(entry => ExistsAsync(cluster, entry))).ConfigureAwait(false);
@@ -45,15 +46,22 @@ internal sealed class GroupCreation(PlannerContext context)
         return result.Refused is { } why ? throw new GroupRefusedException(why) : result.Entry!;
     }
 
-    /// <summary>A new set beside one that the program lacks is probably misnamed, and would serve empty state.</summary>
-    private bool WouldReplaceSet(CatalogEntry entry)
+    /// <summary>
+    /// A new group may be the new name of one that the program lacks, and would serve an empty state. A process that has joined
+    /// with an empty folder could not know that at its start.
+    /// </summary>
+    private bool MayReplace(CatalogEntry entry)
     {
-        string[] sets = [.. context.Follower.Reader.Entries.Where(one => one.IsOfSet && !one.IsDropped).Select(one => one.Kind)];
-        var lacking = sets.Except(context.Process.OfProgram.Select(own => own.Kind)).FirstOrDefault();
-        if (!entry.IsOfSet || sets.Contains(entry.Kind) || lacking is null) return false;
-        if (!Interlocked.Exchange(ref _hasWarned, true))
-            context.Log.Warning("The {0} is not created while the cluster has the {1}. Check Actors:Name.", entry.Kind, lacking);
-        return true;
+        var (process, unused) = (context.Process, NamesAttribute.Split(context.Settings.UnusedGroups));
+        var lacking = context.Follower.Reader.Entries.FirstOrDefault(one => one is { BelongsToProgram: true, IsDropped: false }
+            && process.OfProgram.All(own => own.Kind != one.Kind) && !process.Uncataloged.Contains(one.Id)
+            && !unused.Contains(one.Name));
+        if (lacking is not null && !Interlocked.Exchange(ref _hasWarned, true))
+            context.Log.Warning(
+                "The group {0} is not created while the cluster has the group {1}, which the program does not name. Name it "
+                + "again, or list it in raft.unused-groups.",
+                entry.Name, lacking.Name);
+        return lacking is not null;
     }
 
     /// <summary>A process that does not use placement yet sends no report, but its node answers.</summary>

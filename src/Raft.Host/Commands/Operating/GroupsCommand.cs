@@ -60,7 +60,11 @@ internal static class GroupsCommand
     {
         var name = new Argument<string>("NAME") { Description = "The group's name." };
         var yes = new Option<bool>("--yes") { Description = "Don't ask for confirmation." };
-        var command = groups.AddSubcommand("drop", "Drop a group and delete its data on all nodes.", name, yes);
+        var command = groups.AddSubcommand(
+            "drop",
+            "Drop a group and delete its data. Without placement, drop a group that has left the code on each node.",
+            name,
+            yes);
         command.Does(async (call, cancellationToken) =>
         {
             var group = call.Parsed.GetRequiredValue(name);
@@ -68,7 +72,7 @@ internal static class GroupsCommand
                 await Confirmation.RequireAsync(group, call.Error, cancellationToken).ConfigureAwait(false);
             await call.Api.SendAsync(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(group)}", cancellationToken)
                 .ConfigureAwait(false);
-            if (!call.IsJson) Terminal.WriteLine(call.Out, $"{group} is dropped, and all nodes delete its data.", Tone.Good);
+            if (!call.IsJson) Terminal.WriteLine(call.Out, $"{group} is dropped.", Tone.Good);
         });
     }
 }

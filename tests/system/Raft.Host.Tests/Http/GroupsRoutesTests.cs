@@ -72,7 +72,7 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
 
         Assert.Equal((0, "stock exists, and n1 leads it."), (created.ExitCode, created.Output.Trim()));
         Assert.Matches(@"stock\s+store\s+n1\s+n1\s+\d+\s+ok", listed.EndedWith(0).Output);
-        Assert.Equal((0, "stock is dropped, and all nodes delete its data."), (dropped.ExitCode, dropped.Output.Trim()));
+        Assert.Equal((0, "stock is dropped."), (dropped.ExitCode, dropped.Output.Trim()));
         Assert.Equal(
             (ExitCode.Failed, "raft: There is no group stock. Nothing was changed."), (unknown.ExitCode, unknown.Error.Trim()));
     }

@@ -123,27 +123,6 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     [PostgresFact]
-    public async Task A_node_is_warned_of_its_journal_in_another_cluster_while_it_is_empty_and_in_another_group_always()
-    {
-        var (database, warnings) = (await DatabaseAsync(), new List<string>());
-        Run("n1", database, appends: 3);
-
-        void Start(string journal) =>
-            PostgresMonitor.Begin(database, journal, _root.File($"new/{journal}"), new() { Warn = warnings.Add }).Dispose();
-
-        foreach (var journal in new[] { Id, "raft/default/n2", "staging/other/n1", "raft/other/n1" }) Start(journal);
-        Execute(database, "UPDATE raft_journal SET persistence_id = 'raft/other/n1' WHERE sequence_number = 1");
-        Start("raft/other/n1");
-        Execute(database, "UPDATE raft_journal SET persistence_id = 'staging/other/n1' WHERE sequence_number = 2");
-        Start("staging/other/n1");
-
-        Assert.Equal(
-            ["staging/other/n1", "raft/other/n1", "raft/other/n1"],
-            warnings.Select(line => line.Split($"{Id}, but this node uses ")).Where(parts => parts.Length == 2)
-                .Select(parts => parts[1].Split('.')[0]));
-    }
-
-    [PostgresFact]
     public async Task An_emptied_table_is_a_loss()
     {
         var database = await DatabaseAsync();

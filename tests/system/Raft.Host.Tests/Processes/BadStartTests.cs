@@ -1,6 +1,7 @@
 using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Commands;
+using Raft.Host.Tests.Postgres;
 using Raft.Host.Tests.Storage.Services;
 using Xunit;
 
@@ -156,6 +157,27 @@ public class BadStartTests
         await ExpectAsync(BadUsage, "To keep its data, set RAFT_JOURNAL_CLUSTER to prod;", ["node"], Node(data));
 
         await using var again = await Runner.StartNodeAsync(Node(data, ("RAFT_JOURNAL_CLUSTER", "prod")));
+    }
+
+    [PostgresFact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_new_folder_with_a_misspelt_name_in_PostgreSQL_is_refused_each_time()
+    {
+        var database = await PostgresServer.NewDatabaseAsync();
+        using TempFolder data = new(), other = new();
+        Dictionary<string, string> NodeIn(TempFolder folder, params (string, string)[] names) =>
+            Node(folder, [("RAFT_JOURNAL", "postgres"), ("RAFT_JOURNAL_CONNECTION", database), .. names]);
+        var first = NodeIn(data);
+        await using (await Runner.StartNodeAsync(first))
+            await CommandLine.WhenServedAsync("kv", "put", "colour", "red", "--node", first["RAFT_HTTP"]);
+
+        for (var start = 1; start <= 2; start++)
+        {
+            await ExpectAsync(BadUsage, "set RAFT_JOURNAL_CLUSTER to raft.", ["node"], NodeIn(other, ("RAFT_CLUSTER", "rfat")));
+            await ExpectAsync(BadUsage, "give RAFT_GROUP that name again.", ["node"], NodeIn(other, ("RAFT_GROUP", "dflt")));
+        }
+
+        await using var further =
+            await Runner.StartNodeAsync(NodeIn(other, ("RAFT_CLUSTER", "mail"), ("RAFT_NEW_JOURNAL_CLUSTER", "mail")));
     }
 
     [Fact]

@@ -66,8 +66,8 @@ public sealed class DeployTests : IDisposable
         JsonSerializer.Deserialize<DeployTests_IWiderProxy.PayCall>("""{"Amount":1}"""));
 
     [Theory, Trait(Lane.Name, Lane.CI)]
-    [InlineData("Actors:Name=tills", "none of 'tills'. If they are actors, set Raft:Actors:Name to actors;")]
-    [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'.", "Placement=true")]
+    [InlineData("Actors:Name=tills", "n1 has data of actors-0, which the program does not name.")]
+    [InlineData("Actors:Name=tills", "n1 has data of actors-0, which the program does not name.", "Placement=true")]
     [InlineData("JournalCluster=shpo", "To keep its data, set Raft:JournalCluster to shop;", "JournalCluster=shop")]
     [InlineData("JournalCluster=shop", "To keep its data, remove Raft:JournalCluster;")]
     [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]

@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Hosting.Tests.Typed;
@@ -23,86 +25,144 @@ public sealed class GroupNamesTests : IDisposable
         _log.Dispose();
     }
 
-    [Fact]
-    public async Task A_state_machine_whose_group_is_renamed_does_not_begin_empty()
-    {
-        Task<Service> StartAsync(string group) => Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>(group));
-        await (await StartAsync("tickets")).DisposeAsync();
-
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("seats"));
-
-        Assert.Contains("has the group 'tickets', and none that the program names.", refused.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
-    [InlineData("tickets", "seats", false)]
-    [InlineData("orders.1", "orders.2", true)]
-    [InlineData("orders.1", "orders", true)]
-    public async Task A_group_that_the_program_has_lost_beside_others_is_warned_of_at_each_start(
-        string former, string renamed, bool createsGroups)
+    [InlineData("tickets", "seats", false, false)]
+    [InlineData("tickets", "seats", false, true)]
+    [InlineData("orders.1", "orders.2", true, false)]
+    public async Task A_renamed_group_stops_the_start_and_a_rollback_has_its_data(
+        string former, string renamed, bool createsGroups, bool isPlaced)
     {
-        Action<RaftBuilder> With(string group) => raft =>
-            (createsGroups ? raft.AddGroups(groups => groups.AddKind<KeyValueStore>("store")) : raft.AddLocks())
-            .AddStateMachine<KeyValueStore>(group);
-        await using (var first = await Service.StartAsync(_root, With(former)))
-            await new KeyValueClient(first.Get<RaftGroups>().GetClient(former)).PutAsync("a", new byte[1], WriteCondition.None);
-        await (await Service.StartAsync(_root, With(renamed))).DisposeAsync();
+        Task<Service> StartAsync(string group) => Service.StartAsync(
+            _root,
+            raft => (createsGroups ? WithKind(raft, "store") : raft.AddLocks()).AddStateMachine<KeyValueStore>(group),
+            $"Placement={isPlaced}");
+        await using (var first = await StartAsync(former))
+        {
+            await PutAsync(first, former);
+            if (createsGroups) await first.Get<RaftGroups>().CreateAsync("tenant", "store");
+        }
 
-        await using var service = await Service.StartAsync(Build(With(renamed)));
+        Assert.Equal($"UnusedGroups={former}", await AdviceAsync(() => StartAsync(renamed)));
 
-        Assert.Contains($"The data of {former} is unused:", Logged, StringComparison.Ordinal);
+        await using var rolledBack = await StartAsync(former);
+        Assert.True(await HasAsync(rolledBack, former));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task Every_feature_that_was_removed_is_named()
+    {
+        await using (var first = await Service.StartAsync(_root, raft => WithKind(raft, "store")
+            .AddActors(actors => actors.Add<Counter>()).AddLocks().AddLease().AddPersistence()))
+        {
+            await first.Get<RaftGroups>().CreateAsync("tenant", "store");
+            await IsReadyAsync(first);
+        }
+
+        var advice = await AdviceAsync(() => Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>("new")));
+
+        Assert.Equal("UnusedGroups=store,actors-0,leases,locks,persistence-0,system", advice);
+    }
+
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_advice_rolls_back_a_deployment_that_added_a_group_and_keeps_its_data_until_it_is_dropped(bool isPlaced)
+    {
+        Task<Service> StartAsync(bool hasTickets, params string[] settings) => Service.StartAsync(
+            _root,
+            raft => (hasTickets ? raft.AddStateMachine<KeyValueStore>("tickets") : raft).AddLocks(),
+            [$"Placement={isPlaced}", .. settings]);
+        await using (var added = await StartAsync(hasTickets: true)) await PutAsync(added, "tickets");
+        var advice = await AdviceAsync(() => StartAsync(hasTickets: false));
+
+        await using (var rolledBack = await StartAsync(hasTickets: false, advice)) await IsReadyAsync(rolledBack);
+        await using (var again = await StartAsync(hasTickets: true, advice)) Assert.True(await HasAsync(again, "tickets"));
+        await using (var removed = await StartAsync(hasTickets: false, advice))
+        {
+            await IsReadyAsync(removed);
+            Assert.True(await removed.Get<RaftGroups>().DropAsync("tickets"));
+            Assert.False(await removed.Get<RaftGroups>().DropAsync("tickets"));
+        }
+
+        await using (var without = await StartAsync(hasTickets: false)) await IsReadyAsync(without);
+        if (isPlaced) return;
+        await using var anew = await StartAsync(hasTickets: true);
+        Assert.False(await HasAsync(anew, "tickets"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_group_is_not_dropped_before_it_has_left_the_code_of_the_other_nodes()
+    {
+        var port = RaftProcess.FreePorts(2);
+        Task<Service> StartAsync(string node, bool hasTickets) => Service.StartAsync(
+            _root,
+            raft => (hasTickets ? raft.AddStateMachine<KeyValueStore>("tickets") : raft).AddLocks(),
+            [$"NodeId={node}", $"Members=n1=127.0.0.1:{port},n2=127.0.0.1:{port + 1}", "UnusedGroups=tickets"]);
+        await using var former = await StartAsync("n2", hasTickets: true);
+        await using (var first = await StartAsync("n1", hasTickets: true))
+        {
+            await PutAsync(first, "tickets");
+            await PutAsync(first, "locks");
+        }
+
+        await using (var deployed = await StartAsync("n1", hasTickets: false))
+        {
+            await PutAsync(deployed, "locks");
+            var refused = await Assert.ThrowsAsync<GroupRefusedException>(() => deployed.Get<RaftGroups>().DropAsync("tickets"));
+            Assert.Contains("the program of n2 still has it", refused.Message, StringComparison.Ordinal);
+        }
+
+        await using var rolledBack = await StartAsync("n1", hasTickets: true);
+        Assert.True(await HasAsync(rolledBack, "tickets"));
+    }
+
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_kind_that_has_groups_stops_the_start_until_they_are_dropped(bool isPlaced)
+    {
+        Task<Service> StartAsync(string kind, params string[] settings) =>
+            Service.StartAsync(_root, raft => WithKind(raft, kind).AddLocks(), [$"Placement={isPlaced}", .. settings]);
+        await using (var first = await StartAsync("store")) await first.Get<RaftGroups>().CreateAsync("tenant", "store");
+        await (await StartAsync("store")).DisposeAsync();
+
+        var advice = await AdviceAsync(() => StartAsync("shop"));
+        await using (var second = await StartAsync("shop", advice))
+        {
+            await IsReadyAsync(second);
+            Assert.True(await second.Get<RaftGroups>().DropAsync("tenant"));
+        }
+
+        Assert.Equal("UnusedGroups=store", advice);
+        await (await StartAsync("shop")).DisposeAsync();
     }
 
     [Fact]
-    public async Task A_service_that_creates_groups_keeps_them_and_is_refused_another_name_for_its_actors()
+    public async Task A_group_that_has_never_begun_has_nothing_to_keep()
     {
-        static void Configure(RaftBuilder raft) =>
-            raft.AddActors(actors => actors.Add<Counter>()).AddGroups(groups => groups.AddKind<KeyValueStore>("store"));
-        await using (var first = await Service.StartAsync(_root, Configure))
-            await first.Get<RaftGroups>().CreateAsync("tenant-7", "store");
+        var port = RaftProcess.FreePorts(2);
+        string[] oneOfTwo = ["NodeId=n1", $"Members=n1=127.0.0.1:{port},n2=127.0.0.1:{port + 1}"];
+        await using (var canary = await Service.StartAsync(_root, raft => raft.AddStateMachine<KeyValueStore>("new"), oneOfTwo))
+        {
+            var waiting = canary.Get<RaftGroups>().GetGroup("new");
+            await Assert.ThrowsAsync<NodeDownException>(() => waiting.GetStatusAsync(TimeSpan.FromMinutes(1)));
+        }
+
+        await using var rolledBack = await Service.StartAsync(_root, raft => raft.AddLocks(), oneOfTwo);
+
+        Assert.Equal(["locks"], rolledBack.Get<RaftGroups>().Names);
+    }
+
+    [Fact]
+    public async Task Placement_is_not_turned_off_again()
+    {
+        await using (var first = await Service.StartAsync(_root, raft => raft.AddLocks(), "Placement=true"))
+            await PutAsync(first, "locks");
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
-            () => Service.StartAsync(_root, Configure, "Actors:Name=shop"));
-        await using var again = await Service.StartAsync(Build(raft => Configure(raft.AddLocks())));
+            () => Service.StartAsync(_root, raft => raft.AddLocks()));
 
-        Assert.Contains("has the groups of 'actors', and none of 'shop'.", refused.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("is unused", Logged, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_node_that_has_only_split_groups_of_its_actors_may_return_to_their_name()
-    {
-        static void Configure(RaftBuilder raft) =>
-            raft.AddActors(actors => actors.Add<Counter>()).AddGroups(groups => groups.AddKind<KeyValueStore>("store"));
-        static void WithSplit(RaftBuilder raft) => Configure(raft.AddStateMachine<KeyValueStore>("actors-1.14"));
-        await using (var first = await Service.StartAsync(_root, WithSplit, "Actors:Name=wrong"))
-        {
-            await first.Actors.ListAsync<Counter>().ToListAsync();
-            await first.Get<RaftGroups>().CreateAsync("tenant", "store");
-            var split = new KeyValueClient(first.Get<RaftGroups>().GetClient("actors-1.14"));
-            await split.PutAsync("a", new byte[1], WriteCondition.None);
-        }
-
-        await using var service = await Service.StartAsync(Build(Configure));
-
-        Assert.Contains("The data of wrong-0 is unused", Logged, StringComparison.Ordinal);
-        Assert.Contains("If the group actors-1.14 is from a split", Logged, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_node_with_the_group_of_a_split_is_refused_without_placement()
-    {
-        static void Configure(RaftBuilder raft) => raft.AddActors(actors => actors.Add<Counter>());
-        static void WithSplit(RaftBuilder raft) => Configure(raft.AddStateMachine<KeyValueStore>("actors-1.14"));
-        await using (var first = await Service.StartAsync(_root, WithSplit, "Placement=true"))
-        {
-            var split = new KeyValueClient(first.Get<RaftGroups>().GetClient("actors-1.14"));
-            await split.PutAsync("a", new byte[1], WriteCondition.None);
-        }
-
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(_root, Configure));
-
-        Assert.Contains("Set Raft:Placement to true again.", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Raft:Placement, which can't be turned off", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -125,6 +185,26 @@ public sealed class GroupNamesTests : IDisposable
         Assert.DoesNotContain("FromKeyedServices", Logged, StringComparison.Ordinal);
         Assert.Same(GroupOf("b"), service.Get<IRaftClient<KeyValueStore>>().Group);
         Assert.Contains("addresses 'b', the last of several groups", Logged, StringComparison.Ordinal);
+    }
+
+    private static RaftBuilder WithKind(RaftBuilder raft, string kind) =>
+        raft.AddGroups(groups => groups.AddKind<KeyValueStore>(kind));
+
+    private static async Task PutAsync(Service service, string group) =>
+        await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).PutAsync("a", new byte[1], WriteCondition.None);
+
+    private static async Task<bool> HasAsync(Service service, string group) =>
+        (await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).GetAsync("a")).Value is not null;
+
+    private static Task IsReadyAsync(Service service) => Eventually.GetAsync(
+        () => service.Get<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("ready")),
+        report => report.Status == HealthStatus.Healthy);
+
+    /// <summary>Returns the setting that a refused start names.</summary>
+    private static async Task<string> AdviceAsync(Func<Task> start)
+    {
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(start);
+        return $"UnusedGroups={refused.Message.Split("set Raft:UnusedGroups to ")[1].Split(". ")[0]}";
     }
 
     private WebApplication Build(Action<RaftBuilder> configure)

@@ -67,7 +67,9 @@ public sealed class GrowthTests : IDisposable
             await Assert.ThrowsAnyAsync<RaftClientException>(async () => await n1.Actors.Get<ICounter>("a").Count());
         }
 
-        await using Service first = await StartAsync(wasPlaced), second = await StartAsync(secondWasPlaced, ofSecond);
+        // The attempt may have begun a system group.
+        await using var first = await StartAsync(wasPlaced, "UnusedGroups=system");
+        await using var second = await StartAsync(secondWasPlaced, [.. ofSecond, "UnusedGroups=system"]);
         Assert.Equal((1, 20), (await first.Actors.Get<ICounter>("a").Count(), await second.Actors.Get<ICounter>("a").Count()));
     }
 

@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Configuration;
 using Raft.Actors.Effects;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
@@ -71,7 +73,7 @@ public sealed class PlacedGroupTests
     [Fact]
     public async Task A_group_can_be_dropped_once_it_has_left_the_code_of_all_processes()
     {
-        await using var fleet = new Fleet { Group = (Mail, () => new Mailer()) };
+        await using var fleet = new Fleet { Group = (Mail, () => new Mailer()), Options = (_, raft) => raft.UnusedGroups = Mail };
         await fleet.StartAsync(1, 2, 3);
         await fleet.SettlesAsync(status => status.Groups.Count == 4);
         await DeployAsync(fleet, hasMail: false, 1, 2);
@@ -89,23 +91,49 @@ public sealed class PlacedGroupTests
     }
 
     [Fact]
-    public async Task Actors_with_another_name_begin_only_once_the_former_ones_are_dropped()
+    public async Task A_renamed_group_stops_also_the_processes_without_a_replica_of_it()
     {
-        await using var fleet = new Fleet { Groups = 1 };
-        Task<PlacementStatus> HasAsync(string group) => Eventually.GetAsync(
-            () => fleet[1].Placement!.GetStatusAsync(),
-            status => status.Groups.Any(one => one.Name == group && one.Leader != null));
+        await using var fleet = new Fleet { Options = (_, raft) => raft.Replicas = 1, Group = (Mail, () => new Mailer()) };
+        fleet.Tills = tills => tills.MaxGroups = 2;
         await fleet.StartAsync(1, 2, 3);
-        await fleet.SettlesAsync(status => status.Groups.Count == 1);
+        await fleet.SettlesAsync(status => status.Groups.Count == 4);
+        for (var number = 1; number <= 3; number++)
+            await Eventually.TrueAsync(() => fleet[number].Cataloged!.Entries.Any(one => one is { Name: Mail, Created: > 0 }));
         await fleet.StopAsync();
 
-        // The planner enters all missing groups in one round, so the mail shows that it has decided.
-        (fleet.Name, fleet.Group) = ("tils", (Mail, () => new Mailer()));
-        await fleet.StartAsync(1, 2, 3);
-        Assert.DoesNotContain((await HasAsync(Mail)).Groups, group => group.Name == "tils-0");
+        fleet.Group = ("post", () => new Mailer());
 
-        Assert.True(await fleet[1].DropAsync("tills-0"));
-        await HasAsync("tils-0");
+        for (var number = 1; number <= 3; number++)
+            await Assert.ThrowsAsync<RaftConfigurationException>(() => fleet.StartAsync(number));
+    }
+
+    [Fact]
+    public async Task A_process_that_joins_with_other_names_creates_no_group_until_the_former_ones_are_unused()
+    {
+        await using var fleet = new Fleet { Groups = 1, Options = (_, raft) => raft.Replicas = 1 };
+        fleet.Tills = tills => tills.MaxGroups = 1;
+        async Task<bool> DeclaresAsync()
+        {
+            var planner = fleet[4].Cataloged!.Context;
+            await Eventually.TrueAsync(() => planner.Follower.Reader.Entries.Any(entry => entry.Name == "tills-0"));
+            var status = await Eventually.GetAsync(
+                () => planner.GetClusterStatusAsync(),
+                seen => seen.Members.Count == 4 && seen.Reports.Values.Count(report => report.HasLooked) == 4);
+            return await new GroupCreation(planner).DeclareAsync(status);
+        }
+
+        await fleet.StartAsync(1, 2, 3);
+        await fleet.SettlesAsync(status => status.Groups.Count == 2);
+        fleet.Name = "tils";
+        await fleet.StartAsync(4);
+        await fleet.SettlesAsync(status => status.Processes.Count == 4);
+        Assert.False(await DeclaresAsync());
+
+        await fleet.StopAsync(4);
+        fleet.Options = (_, raft) => (raft.Replicas, raft.UnusedGroups) = (1, "tills-0");
+        await fleet.StartAsync(4);
+
+        Assert.True(await DeclaresAsync());
     }
 
     private static async Task DeployAsync(Fleet fleet, bool hasMail, params int[] numbers)

@@ -54,8 +54,9 @@ public sealed class PostgresJournalTests : JournalSuite
     [PostgresFact]
     public async Task A_services_own_actor_moves_between_running_processes()
     {
-        await using var first = await StartWithoutFolderAsync("n1");
-        await using var second = await StartWithoutFolderAsync("n2");
+        var members = JournalService.Members(2);
+        await using var first = await StartWithoutFolderAsync("n1", members);
+        await using var second = await StartWithoutFolderAsync("n2", members);
         await Diary.RunAsync(first.System, Recovery.Default, "one");
 
         Assert.Equal("one two (2)", await Diary.RunAsync(second.System, Recovery.Default, "two"));
@@ -132,9 +133,9 @@ public sealed class PostgresJournalTests : JournalSuite
     /// <summary>The marks of a process that was killed a second after its last write are those of one that stopped.</summary>
     private protected override Task KillAsync(params string[] nodes) => StopAsync(nodes);
 
-    private Task<JournalService> StartWithoutFolderAsync(string node) =>
+    private Task<JournalService> StartWithoutFolderAsync(string node, string[]? members = null) =>
         JournalService.StartAsync(akka => JournalService.AddGroups(
-            akka.WithPostgresJournal(_database), node, [$"{node}=127.0.0.1:{RaftProcess.FreePorts(1)}"], "a"));
+            akka.WithPostgresJournal(_database), node, members ?? [$"{node}=127.0.0.1:{RaftProcess.FreePorts(1)}"], "a"));
 
     private object? Execute(string sql)
     {

@@ -94,7 +94,8 @@ public sealed class SqliteJournalTests : JournalSuite
     {
         var members = JournalService.Members(2);
         Task<JournalService> StartWithAsync(string node, string kind) => StartAsync(node, [], akka => akka.WithRaftGroups(
-            groups => groups.AddKind<KeyValueStore>(kind).Raft = raft => (raft.NodeId, raft.Members) = (node, [.. members])));
+            groups => groups.AddKind<KeyValueStore>(kind).Raft =
+                raft => (raft.NodeId, raft.Members, raft.UnusedGroups) = (node, [.. members], JournalService.Kind)));
         var n1 = await StartWithAsync("n1", JournalService.Kind);
         await StartWithAsync("n2", JournalService.Kind);
         var id = (await n1.Groups.CreateAsync("new", JournalService.Kind)).Settings.Group;

@@ -5,8 +5,6 @@ namespace Raft.Actors.Tests.Inspection;
 
 public sealed class JournalNamesTests
 {
-    private readonly List<string> _warnings = [];
-
     [Theory]
     [InlineData("prod/orders/n1", "", "To keep its data, set SETTING to prod;")]
     [InlineData("prod/orders/n1", "test", "To keep its data, set SETTING to prod;")]
@@ -15,11 +13,10 @@ public sealed class JournalNamesTests
         Assert.Contains(remedy, WhyOverlooked(cluster, journal), StringComparison.Ordinal);
 
     [Fact]
-    public void The_own_journals_beside_those_of_other_nodes_are_neither_refused_nor_warned_of()
+    public void The_own_journals_beside_those_of_other_nodes_are_not_refused()
     {
         Assert.Null(WhyOverlooked("prod", "prod/orders/n1", "prod/stock/n1", "test/orders/n2"));
         Assert.Null(WhyOverlooked(""));
-        Assert.Empty(_warnings);
     }
 
     [Fact]
@@ -27,12 +24,13 @@ public sealed class JournalNamesTests
         Assert.Contains("of another node, and none of n1.", WhyOverlooked("", "test/orders/n2"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_group_with_journals_in_two_clusters_is_warned_of()
-    {
-        Assert.Null(WhyOverlooked("", "prod/orders/n1", "raft-orders-n1"));
-        Assert.Contains("prod/orders/n1 and raft-orders-n1", Assert.Single(_warnings), StringComparison.Ordinal);
-    }
+    public void One_group_in_another_cluster_is_enough() => Assert.Contains(
+        "test/stock/n1", WhyOverlooked("prod", "prod/orders/n1", "test/stock/n1"), StringComparison.Ordinal);
 
-    private string? WhyOverlooked(string cluster, params string[] journals) =>
-        new JournalNames("data", journals, "n1").WhyOverlooked([cluster], "SETTING", _warnings.Add);
+    [Fact]
+    public void A_group_with_journals_in_two_clusters_uses_the_one_that_is_set() =>
+        Assert.Null(WhyOverlooked("", "prod/orders/n1", "raft-orders-n1"));
+
+    private static string? WhyOverlooked(string cluster, params string[] journals) =>
+        new JournalNames("data", journals, "n1").WhyOverlooked(_ => cluster, "SETTING");
 }

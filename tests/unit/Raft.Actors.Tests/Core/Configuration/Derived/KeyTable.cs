@@ -38,7 +38,7 @@ internal static class KeyTable
         BytesAttribute or ManyBytesAttribute or QuotaAttribute => "bytes",
         FractionAttribute => "fraction",
         FlagAttribute => "on or off",
-        MembersAttribute or CommandsAttribute => "list",
+        MembersAttribute or CommandsAttribute or NamesAttribute => "list",
         FolderAttribute => "path",
         LabelAttribute => "text",
         GroupNameAttribute or NodeNameAttribute or ClusterNameAttribute or ChoiceAttribute<LeadershipPreference> => "name",

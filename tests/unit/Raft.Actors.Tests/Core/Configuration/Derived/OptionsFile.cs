@@ -62,7 +62,8 @@ internal static partial class OptionsFile
         ManyBytesAttribute or QuotaAttribute => "long",
         FractionAttribute => "double",
         FlagAttribute => "bool",
-        NodeNameAttribute or ClusterNameAttribute or FolderAttribute or LabelAttribute or CommandsAttribute => "string",
+        NodeNameAttribute or ClusterNameAttribute or FolderAttribute or LabelAttribute or CommandsAttribute or NamesAttribute
+            => "string",
         MembersAttribute => "string[]",
         ChoiceAttribute<LeadershipPreference> => "Protocol.LeadershipPreference",
         ChoiceAttribute<StateStoreMode> => nameof(StateStoreMode),
