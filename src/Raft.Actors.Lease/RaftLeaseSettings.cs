@@ -96,6 +96,7 @@ internal sealed record RaftLeaseSettings(StoreAddress Store, string Prefix, Leas
     {
         var wrong = new RaftConfigurationException(
             $"{key} is '{config.GetString(key)}'; it must be a duration with a unit, from {least.TotalMilliseconds}ms to 24h.");
+        if (DurationText.MissingUnit(config.GetString(key)) is not null) throw wrong;
         try
         {
             return config.GetTimeSpan(key) is var value && value >= least && value <= Longest ? value : throw wrong;

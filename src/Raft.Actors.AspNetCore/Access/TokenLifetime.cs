@@ -12,5 +12,5 @@ internal static class TokenLifetime
 
     /// <returns>Null if the text breaks the <see cref="Rule"/>.</returns>
     public static TimeSpan? Parse(string text) =>
-        DurationText.ParseOrNull(text) is { LacksUnit: false, Value: var life } && life >= Min && life <= Max ? life : null;
+        DurationText.ParseOrNull(text) is { } life && life >= Min && life <= Max ? life : null;
 }

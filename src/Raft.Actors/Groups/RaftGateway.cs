@@ -185,7 +185,6 @@ public sealed class RaftGateway : IRaftGroup
         var read = new SettingsReader(system.Settings.Config);
         var client = new ClientSettings(read);
         UnknownKeys.Refuse(system);
-        SettingWarnings.Log(system, read.Warnings);
         var group = read.Parsed("raft.group", GroupId.Parse);
         var nodes = new GroupNodes((ExtendedActorSystem)system, group, directory, new OwnCluster(client.ClusterId));
         return (group, nodes, client, read.Bytes("raft.watch-buffer-bytes"));

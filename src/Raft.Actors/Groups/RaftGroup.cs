@@ -118,7 +118,6 @@ public sealed class RaftGroup : IRaftGroup
         DefaultJournal.RequireDurable(system, settings);
         var journal = JournalSetup.JournalOf(system);
         if (journal is not null) settings = JournalJoining.Join(system, journal, settings);
-        SettingWarnings.Log(system, settings.Warnings);
         settings = LogKeys.Of(system).AddTo(settings);
         var stores = StateStoreSetup.FolderOf(system, settings);
         directory ??= new NodeDirectory(settings.Members);

@@ -21,12 +21,9 @@ internal static class ActorSettings
     }
 
     private static object? ValueOf(SectionReader read, string key, Type type) =>
-        type == typeof(TimeSpan) ? read.Value(key, "a duration with its unit, such as 30s", WithUnit)
+        type == typeof(TimeSpan) ? read.Value(key, "a duration with its unit, such as 30s", DurationText.Parse)
         : type == typeof(long) ? (object?)read.Value(key, "a size such as 4GiB", SizeText.Parse)
         : key.EndsWith("Bytes", StringComparison.Ordinal)
             ? read.Value(key, "a size such as 512KiB", text => checked((int)SizeText.Parse(text)))
         : read.Value(key, "a whole number", text => int.Parse(text, CultureInfo.InvariantCulture));
-
-    private static TimeSpan WithUnit(string text) =>
-        DurationText.Parse(text) is { LacksUnit: false } duration ? duration.Value : throw new FormatException();
 }

@@ -38,7 +38,7 @@ internal sealed class ServiceSettings
         (Certificates, IssueTo) = (FolderOf("Certificates"), FolderOf("IssueTo"));
         (UsesTls, SignLog) = (read.Flag("Tls") ?? true, read.Flag("SignLog") ?? false);
         (Api, Backup, _actors) = (new ApiSettings(read), new BackupSettings(read, root), ActorSettings.Read(read));
-        DrainTime = read.Value("DrainOnStop", "a duration such as 90s", text => DurationText.Parse(text).Value) ?? default;
+        DrainTime = read.Value("DrainOnStop", "a duration with its unit, such as 90s", DurationText.Parse) ?? default;
         foreach (var setting in Setting.All.ExceptBy(ReadApart, setting => setting.Key))
         {
             if (read.Text(NameOf(setting.Key)) is { } value) _keys[setting.Key] = Checked(setting, value);

@@ -40,10 +40,7 @@ internal sealed record RoleHookOptions
             OnLeader = Script(variables, OnLeaderVariable),
             OnFollower = Script(variables, OnFollowerVariable),
         };
-        if (variables.Parse(TimeoutVariable, Duration) is not { } timeout) return options;
-        if (timeout.Refusal(options.Timeout) is { } why) throw new BadVariableException($"{TimeoutVariable} {why}");
-        if (timeout.Warning is { } warning) variables.Warn($"{TimeoutVariable} {warning}");
-        return options with { Timeout = timeout.Value };
+        return variables.Parse(TimeoutVariable, Duration) is { } timeout ? options with { Timeout = timeout } : options;
     }
 
     private static string? Script(Variables variables, string variable)
@@ -58,9 +55,10 @@ internal sealed record RoleHookOptions
         return path;
     }
 
-    private static DurationText? Duration(string text)
+    private static TimeSpan? Duration(string text)
     {
-        if (DurationText.ParseOrNull(text) is { } time && time.Value > TimeSpan.Zero && time.Value <= MaxTimeout) return time;
-        throw new FormatException($"'{text}' is not a duration between 0 and one hour. Use a value such as 30s or 500ms.");
+        if (DurationText.ParseOrNull(text) is { } time && time > TimeSpan.Zero && time <= MaxTimeout) return time;
+        throw new FormatException(DurationText.MissingUnit(text)
+            ?? $"'{text}' is not a duration between 0 and one hour. Use a value such as 30s or 500ms.");
     }
 }

@@ -15,6 +15,7 @@ public sealed class LeaseSettingsTests
     [Theory]
     [InlineData("heartbeat-timeout = 20", "heartbeat-timeout is '20'; it must be a duration with a unit")]
     [InlineData("heartbeat-timeout = soon", "heartbeat-timeout is 'soon'")]
+    [InlineData("heartbeat-timeout = 86400", "heartbeat-timeout is '86400'; it must be a duration with a unit")]
     [InlineData("heartbeat-interval = 2", "heartbeat-interval is '2'")]
     [InlineData("heartbeat-interval = 10s", "less than half")]
     [InlineData("stop-margin = 15s", "Raise heartbeat-timeout")]

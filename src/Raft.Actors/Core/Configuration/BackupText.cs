@@ -5,10 +5,10 @@ internal static class BackupText
 {
     public const string DurationRule = "a duration with a unit from 1s to 36500d, such as 12h or 7d";
 
-    /// <summary>Reads a duration. Elsewhere a bare number means milliseconds, which here would prune the backups.</summary>
+    /// <summary>Reads a duration.</summary>
     /// <exception cref="FormatException">The text breaks <see cref="DurationRule"/>.</exception>
     public static TimeSpan Duration(string text) =>
-        DurationText.ParseOrNull(text) is { LacksUnit: false, Value: { TotalSeconds: >= 1, TotalDays: <= 36_500 } time }
+        DurationText.ParseOrNull(text) is { TotalSeconds: >= 1, TotalDays: <= 36_500 } time
             ? time
             : throw new FormatException($"'{text}' is not {DurationRule}.");
 

@@ -3,34 +3,23 @@ using System.Text.RegularExpressions;
 
 namespace Raft.Actors.Configuration;
 
-/// <summary>A duration as people write it: <c>90s</c>, <c>5 min</c>, <c>1h30m</c>, <c>00:05:00</c>, or milliseconds.</summary>
-/// <param name="Text">What was written.</param>
-/// <param name="Value">What it means.</param>
-/// <param name="LacksUnit">Whether it is a bare number other than zero, whose writer may have meant seconds.</param>
-internal readonly partial record struct DurationText(string Text, TimeSpan Value, bool LacksUnit)
+/// <summary>Durations as people write them: <c>90s</c>, <c>5 min</c>, <c>1h30m</c>, <c>00:05:00</c> or <c>0</c>.</summary>
+internal static partial class DurationText
 {
-    private const int ImplausibleFactor = 100;
-    private static readonly TimeSpan AlwaysPlausible = TimeSpan.FromSeconds(10);
-
     /// <exception cref="FormatException">The text is not a duration.</exception>
     /// <exception cref="OverflowException">It is too long.</exception>
-    public static DurationText Parse(string text)
+    public static TimeSpan Parse(string text)
     {
-        if (Bare().IsMatch(text))
-        {
-            var milliseconds = TimeSpan.FromMilliseconds(Number(text));
-            return new(text, milliseconds, LacksUnit: milliseconds != TimeSpan.Zero);
-        }
-
-        if (Clock().IsMatch(text)) return new(text, TimeSpan.Parse(text, CultureInfo.InvariantCulture), LacksUnit: false);
+        if (Bare().IsMatch(text) && Number(text) == 0) return TimeSpan.Zero;
+        if (Clock().IsMatch(text)) return TimeSpan.Parse(text, CultureInfo.InvariantCulture);
         if (WithUnits().Match(text.ToLowerInvariant()) is not { Success: true } parts) throw new FormatException();
         var ticks = parts.Groups["number"].Captures.Zip(parts.Groups["unit"].Captures)
             .Sum(part => Number(part.First.Value) * TicksOf(part.Second.Value));
-        return new(text, TimeSpan.FromTicks(checked((long)Math.Round(ticks))), LacksUnit: false);
+        return TimeSpan.FromTicks(checked((long)Math.Round(ticks)));
     }
 
     /// <summary>Reads a duration; null if the text is none, or the duration is too long.</summary>
-    public static DurationText? ParseOrNull(string text)
+    public static TimeSpan? ParseOrNull(string text)
     {
         try
         {
@@ -48,7 +37,7 @@ internal readonly partial record struct DurationText(string Text, TimeSpan Value
         try
         {
             var trimmed = text.Trim();
-            return Bare().IsMatch(trimmed) ? TimeSpan.FromSeconds(1) * Number(trimmed) : Parse(trimmed).Value;
+            return Bare().IsMatch(trimmed) ? TimeSpan.FromSeconds(1) * Number(trimmed) : Parse(trimmed);
         }
         catch (Exception e) when (e is FormatException or OverflowException)
         {
@@ -56,15 +45,9 @@ internal readonly partial record struct DurationText(string Text, TimeSpan Value
         }
     }
 
-    /// <summary>Returns why a bare number can't be meant as milliseconds, as the rest of a sentence; null if it can.</summary>
-    /// <param name="standard">The default of the setting.</param>
-    public string? Refusal(TimeSpan standard) => LacksUnit && Value < AlwaysPlausible && Value * ImplausibleFactor <= standard
-        ? $"is {Text}, and a number without a unit means milliseconds, which is far too short. Write {Text}s for seconds."
-        : null;
-
-    /// <summary>Returns how a bare number was understood, as the rest of a sentence; null for any other text.</summary>
-    public string? Warning => LacksUnit
-        ? $"is {Text}, and a number without a unit means milliseconds. Write {Text}ms, or {Text}s for seconds."
+    /// <summary>Returns what to write for a bare number other than zero, as a sentence; null for any other text.</summary>
+    public static string? MissingUnit(string? text) => text is not null && Bare().IsMatch(text) && Number(text) != 0
+        ? $"'{text}' lacks a unit. Write {text}ms for milliseconds, or {text}s for seconds."
         : null;
 
     private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);

@@ -36,11 +36,7 @@ public sealed partial class RaftSettings
         if (IdempotencyKeyLifetime < Client.RequestTimeout) IdempotencyKeyLifetime = Client.RequestTimeout;
         Check(read.Bytes("akka.remote.dot-netty.tcp.maximum-frame-size", min: 1));
         CheckPlacement();
-        Warnings = read.Warnings;
     }
-
-    /// <inheritdoc cref="SettingsReader.Warnings"/>
-    internal IReadOnlyList<string> Warnings { get; }
 
     /// <summary>The Raft group.</summary>
     [GroupName("raft.group")]

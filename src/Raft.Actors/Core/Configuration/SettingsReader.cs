@@ -9,11 +9,6 @@ internal sealed class SettingsReader(Config config)
 {
     private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(24);
 
-    private readonly List<string> _warnings = [];
-
-    /// <summary>A sentence for each value that was read, but may have been meant differently.</summary>
-    public IReadOnlyList<string> Warnings => _warnings;
-
     public string Text(string key) => Read(key, "a text", text => text);
 
     public T Parsed<T>(string key, Func<string, T> parse)
@@ -31,11 +26,8 @@ internal sealed class SettingsReader(Config config)
 
     public TimeSpan Duration(string key, bool canBeOff = false)
     {
-        var written = Read(key, "a duration such as 150ms or 1s", DurationText.Parse);
-        if (written.Refusal(RaftConfig.Reference.GetTimeSpan(key)) is { } why)
-            throw new RaftConfigurationException($"{key} {why}");
-        if (written.Warning is { } warning) _warnings.Add($"{key} {warning}");
-        var value = written.Value;
+        if (DurationText.MissingUnit(config.GetString(key)) is { } why) throw new RaftConfigurationException($"{key}: {why}");
+        var value = Read(key, "a duration such as 150ms or 1s", DurationText.Parse);
         return (value > TimeSpan.Zero || (canBeOff && value == TimeSpan.Zero)) && value <= MaxDuration
             ? value
             : throw new RaftConfigurationException(

@@ -184,7 +184,7 @@ internal sealed class SimulateOptions
             : throw new FormatException($"'{text}' is not a whole number from {min} to {max}.");
 
     /// <summary>Parses a duration as in the settings of the nodes.</summary>
-    private static TimeSpan Duration(string text) => DurationText.ParseOrNull(text)?.Value
+    private static TimeSpan Duration(string text) => DurationText.ParseOrNull(text)
         ?? throw new FormatException($"'{text}' is not a duration. Use a value such as 500ms, 60s or 5m.");
 
     private static string Writable(string folder)

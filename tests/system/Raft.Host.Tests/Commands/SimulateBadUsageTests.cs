@@ -31,7 +31,7 @@ public sealed class SimulateBadUsageTests : IDisposable
     [InlineData("--nodes", "1000000000000", $"'1000000000000' {NoNodes}")]
     [InlineData("--nodes", "five", $"'five' {NoNodes}")]
     [InlineData("--duration", "0s", "A run of 0 s can't be simulated. Use 1 second to 1 day.")]
-    [InlineData("--duration", "60", "A run of 0.06 s can't be simulated. Use 1 second to 1 day.")]
+    [InlineData("--duration", "60ms", "A run of 0.06 s can't be simulated. Use 1 second to 1 day.")]
     [InlineData("--duration", "2d", "A run of 172800 s can't be simulated. Use 1 second to 1 day.")]
     [InlineData("--duration", "-5s", $"'-5s' {NoDuration}")]
     [InlineData("--duration", "soon", $"'soon' {NoDuration}")]

@@ -80,9 +80,9 @@ public sealed class TypedVariablesTests : IDisposable
         Assert.Throws<BadVariableException>(() => OtlpOptions.Read(name => name == "OTEL_TRACES_SAMPLER" ? "'always_on'" : null));
 
     [Fact]
-    public void A_time_for_scripts_that_can_not_mean_milliseconds_is_refused() =>
+    public void A_time_for_scripts_without_a_unit_is_refused() =>
         Assert.Contains(
-            "Write 30s",
+            "or 30s for seconds",
             Assert.Throws<BadVariableException>(() => Read(("RAFT_HOOK_TIMEOUT", "30"))).Message,
             StringComparison.Ordinal);
 

@@ -14,7 +14,7 @@ public sealed class SpellingTests
         Assert.All(spellings.Split(' '), text => Assert.Equal(expected, With("join", text).IsJoinOn));
 
     [Theory]
-    [InlineData("5m|5min|5 mins|5 Minutes|300S|300sec|300000|300,000|00:05:00|4m60s|4m 60s", 300)]
+    [InlineData("5m|5min|5 mins|5 Minutes|300S|300sec|300000ms|00:05:00|4m60s|4m 60s", 300)]
     [InlineData("1.5h|1h30m|1.5 hrs|01:30:00", 5400)]
     public void A_duration_has_all_ordinary_spellings(string spellings, int seconds) =>
         Assert.All(
@@ -41,27 +41,19 @@ public sealed class SpellingTests
     [Theory]
     [InlineData("session-timeout", "3600")]
     [InlineData("journal-timeout", "30")]
-    [InlineData("effect-timeout", "15")]
-    public void A_number_without_a_unit_that_can_not_mean_milliseconds_is_refused(string key, string text) =>
-        Assert.Contains($"Write {text}s", Refusal(key, text), StringComparison.Ordinal);
+    [InlineData("heartbeat-interval", "50")]
+    [InlineData("idempotency-key-lifetime", "86400")]
+    public void A_number_without_a_unit_is_refused(string key, string text) => Assert.Equal(
+        $"raft.{key}: '{text}' lacks a unit. Write {text}ms for milliseconds, or {text}s for seconds.", Refusal(key, text));
 
     [Theory]
-    [InlineData("60")]
-    [InlineData("600")]
+    [InlineData("60ms")]
     [InlineData("900ms")]
     public void A_node_does_not_count_as_dead_before_an_election_timeout_has_passed(string text) =>
         Assert.Contains("raft.election-timeout-max", Refusal("dead-node-timeout", text), StringComparison.Ordinal);
 
     [Fact]
-    public void Any_other_number_without_a_unit_works_with_a_warning_that_names_the_unit()
-    {
-        var settings = TestSettings.With("raft { heartbeat-interval = 50, hibernate-after = 0 }");
-
-        Assert.Equal(TimeSpan.FromMilliseconds(50), settings.HeartbeatInterval);
-        Assert.Equal(
-            "raft.heartbeat-interval is 50, and a number without a unit means milliseconds. Write 50ms, or 50s for seconds.",
-            Assert.Single(settings.Warnings));
-    }
+    public void Zero_needs_no_unit() => Assert.Equal(TimeSpan.Zero, With("hibernate-after", "0").HibernateAfter);
 
     [Theory]
     [InlineData("raft.idempotency-retention = 1m", "raft.idempotency-retention is no longer a setting")]
