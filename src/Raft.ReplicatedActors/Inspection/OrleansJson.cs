@@ -15,11 +15,21 @@ internal static class OrleansJson
     /// <exception cref="FormatException">Two places of the state share an object, or a derived class is not known.</exception>
     public static ReadOnlyMemory<byte> Plain(JsonElement state, TypeInShape type)
     {
-        if (state.ValueKind != JsonValueKind.Object || !state.EnumerateObject().Any(NamesClass))
-            return JsonMarshal.GetRawUtf8Value(state).ToArray();
+        if (!IsMarked(state)) return JsonMarshal.GetRawUtf8Value(state).ToArray();
         var plain = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(plain)) Write(json, state, type);
         return plain.WrittenMemory;
+    }
+
+    public static bool IsMarked(JsonElement state) =>
+        state.ValueKind == JsonValueKind.Object && state.EnumerateObject().Any(NamesClass);
+
+    /// <summary>Returns the shape in which Orleans has written a state: the same, but with no rows.</summary>
+    public static Shape WriterOf(Shape shape)
+    {
+        var copy = Shape.Parse(shape.ToText());
+        foreach (var type in copy.Types?.Values.AsEnumerable() ?? []) type.Rows = false;
+        return copy;
     }
 
     /// <summary>Unlike a discriminator of System.Text.Json, it has the name of an assembly.</summary>

@@ -18,6 +18,9 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
 
     private readonly StateVersions _versions = catalog.Shapes.StatesOf(kind);
 
+    private Dictionary<ulong, Shape> OfOrleans =>
+        field ??= _versions.Shapes.ToDictionary(shape => shape.Id, shape => OrleansJson.WriterOf(shape.Shape));
+
     private bool IsJson => catalog.LegacyCodec is JsonRaftCodec;
 
     /// <param name="name">The actor's name.</param>
@@ -114,6 +117,10 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
         if (shape.WriteBack?.FindChange(given) is { } why) throw new FormatException($"Its state would be misread: {why}.");
+        if (OrleansJson.IsMarked(field) && shape.WriteBack?.FindChange(given, OfOrleans[shape.Id]) is { } omitted)
+            throw new FormatException(
+                $"Its state would be misread: {omitted}. Orleans leaves out false, 0 and null. Move the initializer to NewState, "
+                + "so that the member gets that value, or write the member into each line that lacks it.");
         var holder = _versions.Hold(given, shape.Id, ShapeHistory.Empty);
         if (holder.CurrentState is null && !holder.MayBeNullIn(kind.Actor)) throw new FormatException("Its state is null.");
         if (UnknownIn(holder).Except(kept).FirstOrDefault() is { } unknown)

@@ -33,8 +33,9 @@ internal sealed class WriteBack(StateCodec codec, Type type)
     }
 
     /// <summary>Returns a clause for a member that would change; null for none, or if the reader will fail anyway.</summary>
-    public string? FindChange(ReadOnlyMemory<byte> value) =>
-        Written(value) is { } written ? Compare(value, written, omitting: null, needsAll: false) : null;
+    /// <inheritdoc cref="FindChangeOnce" path="/param"/>
+    public string? FindChange(ReadOnlyMemory<byte> value, Shape? omitting = null) =>
+        Written(value) is { } written ? Compare(value, written, omitting, needsAll: false) : null;
 
     private byte[]? Written(ReadOnlyMemory<byte> value)
     {

@@ -154,6 +154,26 @@ public sealed class SearchTests
         Assert.Equal("true", pets.Read("a", all => all[0] is Dog));
     }
 
+    [Theory]
+    [InlineData("", "Member.Consent")]
+    [InlineData(""","Consent":false,"Children":[{}]""", "Child.Consent")]
+    [InlineData(""","Consent":false,"Children":[{"Consent":true,"Gifts":[{}]}]""", "Gift.Credits")]
+    [InlineData(""","Consent":false,"Rows":[{}]""", "Gift.Credits")]
+    public async Task A_member_that_Orleans_has_left_out_does_not_get_the_value_of_its_initializer(string members, string named)
+    {
+        var refusal = await Assert.ThrowsAsync<FormatException>(() => ImportFromOrleansAsync(members));
+
+        Assert.Matches($"{named} was stored as null or zero .* Move the initializer to NewState", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_member_without_an_initializer_may_be_left_out_by_Orleans()
+    {
+        var members = await ImportFromOrleansAsync(""","Consent":false,"Rows":[]""");
+
+        Assert.Equal("[false,0]", members.Read("a", one => (object[])[one.Consent, one.Age]));
+    }
+
     [Fact]
     public void A_feed_that_nobody_reads_stays_bounded_and_says_what_it_has_forgotten()
     {
@@ -190,6 +210,13 @@ public sealed class SearchTests
         Assert.Equal((true, true), (Save(1).HasResult, Save(2).HasRefused));
     }
 
+    private static async Task<Things<Member>> ImportFromOrleansAsync(string members)
+    {
+        var things = new Things<Member>();
+        await things.Bank.Inspector.States.ImportAsync("Thing", [$$$"""{"name":"a","state":{"$type":"A.M, A"{{{members}}}}}"""]);
+        return things;
+    }
+
     private static bool HasChangesAfter(Things<Note> things, long number)
     {
         var search = new SearchStates { Kind = "Thing", ChangedAfter = new FeedPosition { Number = number } };
@@ -210,6 +237,18 @@ public sealed class SearchTests
     internal record Animal;
 
     internal sealed record Dog : Animal;
+
+    internal sealed class Member
+    {
+        public bool Consent { get; set; } = true;
+        public int Age { get; set; }
+        public List<Child>? Children { get; set; }
+        public StoredList<Gift> Rows { get; } = [];
+    }
+
+    internal sealed record Child(bool Consent = true, List<Gift>? Gifts = null);
+
+    internal sealed record Gift(int Credits = 10);
 
     internal sealed class Misreading
     {
