@@ -36,6 +36,11 @@ internal static class ReplayPages
         }
     }
 
+    public static IOException SnapshotElsewhere(string persistenceId) =>
+        new($"Events of {persistenceId} were deleted or rejected, and the snapshot that covers them may be on another node, "
+            + "because the default snapshot store is local. Copy that snapshot to this node, or into "
+            + $"{PersistenceGroups.SnapshotStore}. Only if the actor needs none, just name that store as its SnapshotPluginId.");
+
     public static IOException Overtaken(string persistenceId) =>
         new($"Events of {persistenceId} were deleted while they were replayed. The actor has to recover again.");
 }

@@ -19,6 +19,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly CallOrder _order = new();
     private readonly RequestValue<SnapshotCriteria> _laterSnapshots = new();
 
+    /// <summary>Whether an actor that names no snapshot store leaves its snapshots behind when it moves.</summary>
+    private readonly bool _hasLocalSnapshots = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin")
+        is "akka.persistence.snapshot-store.local" or "akka.persistence.snapshot-store.inmem";
+
     /// <summary>A deletion takes many commands. Writes need not wait for it, but a replay from the first event does.</summary>
     private readonly CallOrder _deletions = new();
 
@@ -45,7 +49,8 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var read = new Read { Selection = Selection.ByPersistenceId, Name = persistenceId, To = toSequenceNr, Max = max };
         Task<Page> AskAsync(Read next) => group.AskAsync(new Request { Read = next }, CancellationToken.None, mayStayHere: true);
         read.After = Math.Max(1, fromSequenceNr) - 1;
-        await foreach (var page in ReplayPages.ReadAsync(read, AskAsync, HasMissedSnapshotAsync).ConfigureAwait(false))
+        var pages = ReplayPages.ReadAsync(read, AskAsync, () => HasMissedSnapshotAsync(persistenceId));
+        await foreach (var page in pages.ConfigureAwait(false))
         {
             foreach (var stored in page.Rows.Select(row => Event.Parser.ParseFrom(row.Body)))
             {
@@ -104,9 +109,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private bool Replay(Receive receive, ReplayMessages request) =>
         _laterSnapshots.With(_groups.Loads.Take(request), () => base.AroundReceive(receive, request));
 
-    private async Task<bool> HasMissedSnapshotAsync()
+    private async Task<bool> HasMissedSnapshotAsync(string persistenceId)
     {
-        if (_laterSnapshots.Value is not { } later) return false;
+        if (_laterSnapshots.Value is not { } later)
+            return _hasLocalSnapshots ? throw ReplayPages.SnapshotElsewhere(persistenceId) : false;
         var group = await _groups.GetAsync(later.PersistenceId).ConfigureAwait(false);
         return await group.AskAsync(new Request { Snapshot = later }, default).ConfigureAwait(false) is { Rows.Count: > 0 };
     }

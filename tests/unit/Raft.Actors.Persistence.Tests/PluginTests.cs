@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using Raft.Actors.Configuration;
@@ -51,6 +52,23 @@ public sealed class PluginTests : IDisposable
 
         await former.WatchAsync().WaitAsync(TimeSpan.FromSeconds(20));
         Assert.Equal("one", await service.Open("a").ReadAsync());
+    }
+
+    [Fact]
+    public async Task An_actor_whose_snapshot_may_be_on_another_node_does_not_recover_without_its_deleted_events()
+    {
+        await using var service = await Service.StartAsync(_folder, isDefault: false);
+        var actor = new Probe(service);
+        await actor.WriteAsync(1, "a", "b", "c");
+        await actor.DeleteAsync(2);
+
+        actor.Journal(new ReplayMessages(1, 9, 9, actor.Id, actor.Ref));
+
+        var failure = await actor.ExpectAsync<ReplayMessagesFailure>();
+        Assert.Contains("on another node", failure.Cause.Message, StringComparison.Ordinal);
+        Assert.Equal("c | 3", await actor.ReplayAsync(from: 3));
+        Assert.Null(await actor.LoadAsync(SnapshotSelectionCriteria.Latest));
+        Assert.Equal("c | 3", await actor.ReplayAsync());
     }
 
     [Fact, Trait(Lane.Name, Lane.Soak)]
