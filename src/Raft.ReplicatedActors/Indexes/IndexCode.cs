@@ -63,13 +63,25 @@ internal sealed class IndexCode(Shape shape)
         return Base64Url.EncodeToString(_hash.GetCurrentHash())[..IndexEntries.IdLength];
     }
 
-    /// <summary>Returns a number that changes with the shape of a state, and with the code of its migrations.</summary>
+    /// <summary>Returns a number that changes with a state's shape, its migrations and its computed members.</summary>
     public static ulong DefinitionOf(StateVersions states)
     {
-        if (states.Migrations is not [var first, ..]) return states.Current.Id;
-        var code = new IndexCode(states.Current.Shape);
-        code.Add(first.Method, states.Migrations.Select(migration => migration.Method));
-        return states.Current.Id ^ code._hash.GetCurrentHashAsUInt64();
+        var definition = states.Current.Id;
+        void Include(MethodInfo method, string? name, IEnumerable<MethodInfo> migrations)
+        {
+            var code = new IndexCode(states.Current.Shape);
+            if (name is not null) code.Add(name);
+            code.Add(method, migrations);
+            definition ^= code._hash.GetCurrentHashAsUInt64();
+        }
+
+        if (states.Migrations is [var first, ..]) Include(first.Method, name: null, states.Migrations.Select(one => one.Method));
+        var getters = (states.Current.WriteBack?.Graph.Types ?? []).SelectMany(type => type.GetProperties())
+            .Select(property => property.GetMethod).OfType<MethodInfo>()
+            .Where(getter => IsOfProgram(getter.DeclaringType!) && !getter.IsDefined(typeof(CompilerGeneratedAttribute)));
+        foreach (var getter in getters.DistinctBy(one => (one.DeclaringType, one.MetadataToken)))
+            Include(getter, $"{StoredName.Of(getter.DeclaringType!).Local}.{getter.Name}", []);
+        return definition;
     }
 
     public void Add(string? text) => _hash.Append(Encoding.UTF8.GetBytes($"{text}\n"));

@@ -37,6 +37,8 @@ internal sealed class TypeGraph
 
     public StoredType Root { get; }
 
+    public IEnumerable<Type> Types => _paths.Keys.Select(type => type.Type).Distinct();
+
     /// <summary>The contract that writes the root, which may be nullable.</summary>
     public JsonTypeInfo Contract { get; }
 

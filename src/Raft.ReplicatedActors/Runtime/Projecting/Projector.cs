@@ -92,7 +92,7 @@ internal sealed class Projector
         _polls.Clear();
         foreach (var group in Position.Groups) _polls[group.Group] = PollAsync(group, TimeSpan.Zero);
         if (Position.Shape != _definition)
-            await BeginPassAsync(Position.Shape == 0 ? "it is new or back" : "the type or a migration of the states has changed")
+            await BeginPassAsync(Position.Shape == 0 ? "it is new or back" : "the type or the code of the states has changed")
                 .ConfigureAwait(false);
     }
 

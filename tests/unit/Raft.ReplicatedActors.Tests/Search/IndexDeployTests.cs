@@ -153,6 +153,22 @@ public sealed class IndexDeployTests
     }
 
     [Fact]
+    public void Another_formula_of_a_computed_member_changes_what_projections_have_delivered()
+    {
+        static (ulong Shape, ulong Definition) Of<TLine>()
+        {
+            var catalog = new Things<List<TLine>>().Bank.Catalog;
+            var states = catalog.Shapes.StatesOf(catalog.Find("Thing")!);
+            return (states.Current.Id, IndexCode.DefinitionOf(states));
+        }
+
+        var (wrong, same, mended) = (Of<Wrong.Line>(), Of<Same.Line>(), Of<Mended.Line>());
+
+        Assert.Equal((wrong, wrong.Shape), (same, mended.Shape));
+        Assert.NotEqual(wrong.Definition, mended.Definition);
+    }
+
+    [Fact]
     public void States_of_an_earlier_version_are_indexed_and_returned_as_their_migration_makes_them()
     {
         var next = _first.Deploy<Migrated>(actors => actors.Migrate((Plain old) => new Migrated(10 * old.Size)));
@@ -300,6 +316,30 @@ public sealed class IndexDeployTests
 
     [StateVersion(2)]
     internal sealed record Migrated([Indexed] int Tenths = 0);
+
+    private static class Wrong
+    {
+        internal sealed record Line(int Price)
+        {
+            public int Total => 2 * Price;
+        }
+    }
+
+    private static class Same
+    {
+        internal sealed record Line(int Price)
+        {
+            public int Total => 2 * Price;
+        }
+    }
+
+    private static class Mended
+    {
+        internal sealed record Line(int Price)
+        {
+            public int Total => 3 * Price;
+        }
+    }
 
     private sealed record Regional(int Size)
     {
