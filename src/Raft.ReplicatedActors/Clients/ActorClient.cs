@@ -96,6 +96,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
 
         var call = catalog.CallOf(kind, name, query, key: null);
+        OfHandler?.ContinueReading(call);
+        call.ReadActors.Add(ActorKey.Of(call.Kind, call.Name));
         try
         {
             var outcome = await Filters.OutgoingAsync(

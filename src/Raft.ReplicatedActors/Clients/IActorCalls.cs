@@ -23,6 +23,12 @@ internal interface IActorCalls
     /// <summary>Whether the query of a <c>ReadAsync</c> becomes a part of a transaction.</summary>
     /// <exception cref="ActorDefinitionException">The caller has one, which can't take it.</exception>
     bool JoinsReading(ActorKind kind, string name) => false;
+
+    /// <summary>Passes on to a query which actors a <c>ReadAsync</c> is reading.</summary>
+    /// <exception cref="ActorDefinitionException">The query is for one of them.</exception>
+    void ContinueReading(Call query)
+    {
+    }
 }
 
 /// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>

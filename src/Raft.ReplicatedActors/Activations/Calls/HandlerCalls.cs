@@ -112,6 +112,17 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         return true;
     }
 
+    public void ContinueReading(Call query)
+    {
+        if (job.Call.ReadActors.Count == 0) return;
+        var key = ActorKey.Of(query.Kind, query.Name);
+        if (job.Call.ReadActors.Contains(key))
+            throw new ActorDefinitionException(
+                $"{job.Call.Kind}.{job.Signature} asks {key} within a ReadAsync of that actor, and could see events after the "
+                + "position that ReadAsync returns: have the first query pass on what is needed of its state.");
+        query.ReadActors.Add(job.Call.ReadActors);
+    }
+
     /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
     public IReadOnlyList<string> Awaiting()
     {
@@ -288,6 +299,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
                 $"{job.Call.Kind}.OnActivateAsync can't await the command {call.Type}: make it [ReadOnly] or [OneWay].");
         if (isCommand && job.IsQuery)
             throw new ActorDefinitionException($"{job.Call.Kind}.{job.Handler.Signature} is a query and can't send commands.");
+        ContinueReading(call);
         call.Chain.Add(job.Call.Chain);
         call.Chain.Add(job.Key);
         if (isCommand) call.Version = job.Version;
