@@ -39,9 +39,6 @@ internal static partial class ActorLog
         "A command of {Group} has lost data, and will fail after the switch. Mend this before you upgrade the last node. {Why}")]
     public static partial void WouldFail(ILogger log, string group, string why);
 
-    [LoggerMessage(7, LogLevel.Warning, "{Why} The command succeeds only because {Group} was upgraded from release 0.2.")]
-    public static partial void UnstoredField(ILogger log, string why, string group);
-
     [LoggerMessage(
         8,
         LogLevel.Warning,

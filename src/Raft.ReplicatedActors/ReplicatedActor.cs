@@ -40,7 +40,7 @@ public abstract class ReplicatedActor
     /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
     internal Action? RequireUnchangedFields { get; set; }
 
-    /// <summary>If set, it learns of such a change instead, and the command succeeds as it did in release 0.2.</summary>
+    /// <summary>If set, it learns of such a change instead, so that a query succeeds and its object is dropped.</summary>
     internal Action<string>? OnChangedField { get; set; }
 
     /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>

@@ -242,7 +242,6 @@ internal sealed class ActorJob(
             throw new ActorDefinitionException(
                 $"{Kind.Name}.{Signature} returns {result.Length} bytes, and a caller can get {sequencer.MaxResultBytes}, so it has "
                 + "changed nothing. Return less, or raise raft.max-append-bytes.");
-        if (sequencer.IsUpgraded) actor.OnChangedField = Host.OnUnstoredField;
         return IsImport ? NewState.Imported(this) : NewState.Of(this, actor, context, result);
     }
 

@@ -77,9 +77,6 @@ internal sealed class CommandSequencer
     /// <summary>Whether the group exceeds its quota. Ticks and reminders with a date pass no other check of that.</summary>
     public bool IsFull => _leader.MaxStateBytes > 0 && _store.Bytes > _leader.MaxStateBytes;
 
-    /// <inheritdoc cref="ActorStore.IsUpgraded"/>
-    public bool IsUpgraded => _store.IsUpgraded;
-
     /// <summary>Thread-safe.</summary>
     public bool RecordsShapes => _store.Format >= Formats.Inboxes;
 

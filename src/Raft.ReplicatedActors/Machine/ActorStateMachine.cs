@@ -65,7 +65,6 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
         {
             OnWouldFail = _host.OnWouldFail,
-            OnUnstoredField = _host.OnUnstoredField,
         };
     }
 

@@ -120,7 +120,6 @@ internal sealed class ActorRuntime : ISetHost
             OnInboxes = counts => _process.Inboxes.OnCounted(name, counts),
             LatestFormat = _actors.LatestFormat,
             OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, name, why)),
-            OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, name)),
             OnLateWork = late => _process.OnLateWork(late, name),
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client.OfHandlers),

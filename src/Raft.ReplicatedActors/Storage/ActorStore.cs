@@ -90,7 +90,7 @@ internal sealed class ActorStore
     /// <summary>Whether the log has decisions from here on; otherwise it has calls, whose handlers every node runs.</summary>
     public bool LogsDecisions { get; set; }
 
-    /// <summary>Whether the group was upgraded after it had commands, so that its program may be one of release 0.2.</summary>
+    /// <summary>Whether the group was upgraded after it had commands, which is a part of what replicas compare.</summary>
     public bool IsUpgraded { get; set; }
 
     /// <summary>

@@ -42,9 +42,6 @@ internal sealed record ActorHost
     /// <summary>Learns why commands that succeed before the version upgrade will fail after it.</summary>
     public Action<string> OnWouldFail { get; init; } = _ => { };
 
-    /// <summary>Learns of a collection in a field that a command has changed, as release 0.2 allowed; on any thread.</summary>
-    public Action<string> OnUnstoredField { get; init; } = _ => { };
-
     /// <summary>Learns of work that has outlived its handler and used the actor; on any thread.</summary>
     public Action<Exception> OnLateWork { get; init; } = _ => { };
 

@@ -23,9 +23,6 @@ internal sealed class ReplayedCalls(
     /// <summary>Learns why a command that has succeeded would fail after the version upgrade.</summary>
     public required Action<string> OnWouldFail { get; init; }
 
-    /// <summary>Learns of a collection in a field of an actor that a command has changed.</summary>
-    public required Action<string> OnUnstoredField { get; init; }
-
     /// <exception cref="InvalidOperationException">The handler is asynchronous; a refusal would undo its past work.</exception>
     public Outcome Handle(CommandContext context, Call call, bool isSkipped)
     {
@@ -88,7 +85,6 @@ internal sealed class ReplayedCalls(
     {
         try
         {
-            actor.OnChangedField = OnUnstoredField;
             actor.Save(catalog.Codec);
         }
         catch (Exception e)

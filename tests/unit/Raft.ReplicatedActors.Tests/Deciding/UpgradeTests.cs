@@ -23,18 +23,16 @@ public sealed class UpgradeTests : IDisposable
     public void Dispose() => _old.Dispose();
 
     [Fact]
-    public void A_cache_in_a_field_is_named_and_keeps_working_also_after_a_restart()
+    public void A_cache_in_a_field_is_named_before_the_upgrade_and_fails_its_command_after_it()
     {
         Tell("ann", new Cache());
+        Assert.StartsWith("would fail: Jar changed its field _cache", Assert.Single(_old.Warnings), StringComparison.Ordinal);
+
         Upgrade();
         _old.Restart();
 
-        Tell("ann", new Cache());
-        Tell("ann", new Cache());
-
-        Assert.Equal(3, CountOf("ann"));
-        Assert.Equal(2, _old.Warnings.Count);
-        Assert.All(_old.Warnings, why => Assert.StartsWith("Jar changed its field _cache", why, StringComparison.Ordinal));
+        Assert.Contains("[NotStored]", FailureOf("ann", new Cache()), StringComparison.Ordinal);
+        Assert.Equal(1, CountOf("ann"));
     }
 
     [Fact]

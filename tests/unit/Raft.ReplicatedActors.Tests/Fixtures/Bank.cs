@@ -72,7 +72,6 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Report = Reports.Add,
             Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
-            OnUnstoredField = Warnings.Add,
             AreSlotsRepaired = _ => AreSlotsRepaired,
         };
         Machine = NewMachine();
