@@ -238,10 +238,11 @@ internal sealed class ActorJob(
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
-        if (result.Length > sequencer.MaxResultBytes && Command is not null && !IsDurable)
+        var room = sequencer.MaxResultBytes - Catalog.Shapes.Results.TextFor(Call, Handler).Length;
+        if (result.Length > room && Command is not null && !IsDurable)
             throw new ActorDefinitionException(
-                $"{Kind.Name}.{Signature} returns {result.Length} bytes, and a caller can get {sequencer.MaxResultBytes}, so it has "
-                + "changed nothing. Return less, or raise raft.max-append-bytes.");
+                $"{Kind.Name}.{Signature} returns {result.Length} bytes, and a caller can get {room}, so it has changed nothing. "
+                + "Return less, or raise raft.max-append-bytes.");
         return IsImport ? NewState.Imported(this) : NewState.Of(this, actor, context, result);
     }
 

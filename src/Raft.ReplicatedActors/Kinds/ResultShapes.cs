@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
@@ -17,13 +18,11 @@ internal sealed class ResultShapes(StateCodec codec)
     /// <summary>Returns <see cref="Call.ResultShape"/> for a call.</summary>
     public ulong IdFor(MessageHandler handler) => handler.Result is { } type ? CheckOf(type).Id : 0;
 
-    /// <summary>Gives an answer the shape of its result, if its caller needs that.</summary>
-    public void Describe(Outcome answer, Call call, MessageHandler handler)
-    {
-        if (answer.Result.IsEmpty || handler.Result is not { } type) return;
-        var own = CheckOf(type);
-        if (call.ResultShape != own.Id || call.Chain.Count > 0) answer.ResultShape = own.Text;
-    }
+    /// <summary>Returns <see cref="Outcome.ResultShape"/> for the answer to a call; empty unless its caller needs that.</summary>
+    public ByteString TextFor(Call call, MessageHandler handler) =>
+        handler.Result is { } type && CheckOf(type) is var own && (call.ResultShape != own.Id || call.Chain.Count > 0)
+            ? own.Text
+            : ByteString.Empty;
 
     /// <param name="result">What <see cref="Outcomes.ResultOf(Outcome)"/> has returned.</param>
     /// <param name="message">The command or query.</param>

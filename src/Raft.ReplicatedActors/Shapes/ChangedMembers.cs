@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.ReplicatedActors.States;
 
@@ -13,7 +12,9 @@ namespace Raft.ReplicatedActors.Shapes;
 /// </summary>
 /// <param name="contracts">Those of the reading type.</param>
 /// <param name="needsAll">Whether a stored member that the type lacks counts as a change.</param>
-internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll)
+/// <param name="drawn">Null if a member that is not stored may get any value.</param>
+/// <param name="skipsHooks">Whether an object with a hook counts as unchanged.</param>
+internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, DrawnMembers? drawn, bool skipsHooks)
 {
     private static readonly JsonElement Null = JsonElement.Parse("null");
 
@@ -25,9 +26,7 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll)
         var type = place.Type.Of(stored);
 
         // A converter may read one form and write another, and a hook changes its object on purpose.
-        if ((type.Converter is not null && !type.IsReference) || type.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-            || type.Type.IsAssignableTo(typeof(IJsonOnSerializing)))
-            return null;
+        if ((type.Converter is not null && !type.IsReference) || (skipsHooks && type.HasHook)) return null;
         (stored, written) = (Reading.Unwrapped(stored), Reading.Unwrapped(written));
         if (type.Element is not null && SizeOf(stored) is { } before && SizeOf(written) is { } after)
             return before != after ? Resized(place)
@@ -98,6 +97,10 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll)
             }
         }
 
+        if (type.Members.FirstOrDefault(one => !members.ContainsKey(one.Property.Name) && drawn?.Has(type, one, stored) == true)
+            is { } unsteady)
+            return $"{StoredName.Of(type.Type).Local}.{unsteady.Name} is not stored, and gets another value each time it is read "
+                + "(give it a constant initial value, and assign it in NewState or in a handler)";
         if (!needsAll || json.Properties.Any(property => property.IsExtensionData)) return null;
         return members.Keys.Except(json.Properties.Select(property => property.Name), members.Comparer)
             .Where(name => !contracts.IsDiscriminator(name))

@@ -13,6 +13,9 @@ internal abstract record Migration(Type From, Type To)
     /// <summary>The program's method behind <see cref="Forward"/>.</summary>
     public abstract MethodInfo Method { get; }
 
+    /// <inheritdoc cref="Initializers.SourceIn" path="/summary"/>
+    public abstract string? Source { get; }
+
     /// <summary>Reads a state of the earlier type, and names the stored members that this type lacks.</summary>
     public abstract (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier);
 
@@ -33,6 +36,8 @@ internal sealed record Migration<TFrom, TTo>(Func<TFrom, TTo> Up, Func<TTo, TFro
     public override bool HasWayBack => Down is not null;
 
     public override MethodInfo Method => Up.Method;
+
+    public override string? Source { get; } = UserCode.OrDefault(() => Initializers.SourceIn(Up.Method));
 
     public override (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier) =>
         (codec.ReadState<TFrom>(earlier, out var unknown), (unknown as UnknownMembers)?.Names ?? []);

@@ -54,7 +54,7 @@ internal sealed class NamedShape(StoredShape stored)
         if (!isState) (stored.Type, stored.FullType) = (name.Short, name.Full);
         return new NamedShape(Of(stored, isState ? StateVersionAttribute.Of(type) : 1).Stored)
         {
-            WriteBack = shape.Root == Shape.Any ? null : new WriteBack(StateCodec.Of(codec), type),
+            WriteBack = shape.Root == Shape.Any ? null : new(StateCodec.Of(codec), type, isReadOnce: role == ShapeRole.Message),
         };
     }
 

@@ -47,6 +47,9 @@ internal sealed class StateVersions
         ? _shapes[0]
         : NamedShape.Of(new StoredShape { Kind = _kind, Text = Shape.Unknown.ToText() }, version: 1);
 
+    /// <summary>Stored states whose migration has given the same result twice.</summary>
+    private IntactValues Steady => field ??= new IntactValues();
+
     /// <summary>Returns a sentence for each thing that this program would misread in some states of a shape.</summary>
     public IEnumerable<string> Misreadings(NamedShape stored, ShapeHistory history) => IndexOf(stored.Id) switch
     {
@@ -143,8 +146,23 @@ internal sealed class StateVersions
         foreach (var migration in _migrations[index..]) state = migration.Forward(state);
         rows?.UnknownNames = null;
         if (inRows.FirstOrDefault(HasData) is { } inRow) return WouldDrop(index, inRow);
+        if (FindDrawn(stored, index) is { } drawn)
+            return $"The stored state of {_kind} may differ each time it is migrated, because of {drawn}. Let the migration and "
+                + "the initializers depend only on the old state, and assign such a value in NewState or in a handler.";
         actor.Adopt(state);
         return null;
+    }
+
+    /// <summary>Each query and each replica migrates a state by itself, until a command stores the result.</summary>
+    private string? FindDrawn(ReadOnlyMemory<byte> stored, int index)
+    {
+        if (_codec.GraphOf(_migrations[^1].To) is not { } graph || Steady.Contains(stored.Span, (ulong)index)) return null;
+        var steps = _migrations[index..];
+        object Run() => steps.Aggregate(steps[0].Read(_codec, stored).State, (state, next) => next.Forward(state));
+        var drawn = steps.Select(one => one.Source).FirstOrDefault(source => source is not null)
+            ?? DrawnMembers.In(graph.Root, "State", Run);
+        if (drawn is null) Steady.Add(stored.Span, (ulong)index);
+        return drawn;
     }
 
     private string WouldDrop(int index, string member) =>

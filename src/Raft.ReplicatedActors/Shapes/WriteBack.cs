@@ -10,9 +10,14 @@ namespace Raft.ReplicatedActors.Shapes;
 /// </summary>
 /// <param name="codec">The program's codec, which is JSON.</param>
 /// <param name="type">The type.</param>
-internal sealed class WriteBack(StateCodec codec, Type type)
+/// <param name="isReadOnce">Whether only one handler reads a value, which may then draw the members that it lacks.</param>
+internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = false)
 {
     public TypeGraph Graph => field ??= codec.GraphOf(type)!;
+
+    private DrawnMembers Drawn => field ??= new DrawnMembers(codec);
+
+    private WriteBack WithoutHooks => field ??= new WriteBack(codec.WithoutHooks, type);
 
     private Func<ReadOnlyMemory<byte>, byte[]> Rewrite => field ??= typeof(StateCodec)
         .GetMethod(nameof(StateCodec.Rewrite), BindingFlags.Instance | BindingFlags.Public)!.MakeGenericMethod(type)
@@ -27,15 +32,16 @@ internal sealed class WriteBack(StateCodec codec, Type type)
     {
         if (Graph.Intact.Contains(value.Span, id)) return null;
         if (Written(value) is not { } written) return null;
-        var why = Compare(value, written, omitting, needsAll);
+        var why = Judge(value, written, omitting, needsAll, isReadOnce ? null : Drawn);
         if (why is null) Graph.Intact.Add(value.Span, id);
         return why;
     }
 
     /// <summary>Returns a clause for a member that would change; null for none, or if the reader will fail anyway.</summary>
+    /// <remarks>The value is stored as it is read, so the members that it lacks may get any value.</remarks>
     /// <inheritdoc cref="FindChangeOnce" path="/param"/>
     public string? FindChange(ReadOnlyMemory<byte> value, Shape? omitting = null) =>
-        Written(value) is { } written ? Compare(value, written, omitting, needsAll: false) : null;
+        Written(value) is { } written ? Judge(value, written, omitting, needsAll: false, drawn: null) : null;
 
     private byte[]? Written(ReadOnlyMemory<byte> value)
     {
@@ -50,9 +56,20 @@ internal sealed class WriteBack(StateCodec codec, Type type)
         }
     }
 
-    private string? Compare(ReadOnlyMemory<byte> value, byte[] written, Shape? omitting, bool needsAll)
+    /// <summary>A hook changes its object on purpose, so a change there counts only if it also happens without hooks.</summary>
+    private string? Judge(ReadOnlyMemory<byte> value, byte[] written, Shape? omitting, bool needsAll, DrawnMembers? drawn)
     {
-        if (value.Span.SequenceEqual(written)) return null;
+        string? Find(byte[] again, bool skipsHooks) => value.Span.SequenceEqual(again)
+            ? null
+            : Compare(value, again, omitting, new ChangedMembers(Graph.Root.Contracts, needsAll, drawn, skipsHooks));
+        return Find(written, skipsHooks: true)
+            ?? (Graph.HasHooks && Find(written, skipsHooks: false) is not null && WithoutHooks.Written(value) is { } bare
+                ? Find(bare, skipsHooks: false)
+                : null);
+    }
+
+    private string? Compare(ReadOnlyMemory<byte> value, byte[] written, Shape? omitting, ChangedMembers changes)
+    {
         var options = new JsonDocumentOptions
         {
             MaxDepth = JsonContracts.MaxDepthOf(Graph.Contract.Options),
@@ -61,6 +78,6 @@ internal sealed class WriteBack(StateCodec codec, Type type)
         };
         using JsonDocument before = JsonDocument.Parse(value, options), after = JsonDocument.Parse(written, options);
         var root = new ChangedMembers.Place(Graph.Root, omitting is null ? null : TypeInShape.RootOf(omitting), Owner: null);
-        return new ChangedMembers(Graph.Root.Contracts, needsAll).Find(root, before.RootElement, after.RootElement);
+        return changes.Find(root, before.RootElement, after.RootElement);
     }
 }

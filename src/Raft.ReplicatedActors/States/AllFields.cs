@@ -33,7 +33,11 @@ internal static class AllFields
         // Earlier releases store such a type if its constructor restores these fields, and would write stale values back.
         // And a hook may rebuild fields on top of what was read.
         if (!Array.TrueForAll(left, Fields.IsPrivateReadOnly) && !json.Type.IsAssignableTo(typeof(IJsonOnDeserialized))) return;
-        foreach (var property in added.Where(one => one.AssociatedParameter is null)) property.ShouldSerialize = OnlyIfNeeded;
+        foreach (var property in added.Where(one => one.AssociatedParameter is null))
+        {
+            // Today's date is restored only today.
+            if (!Initializers.Varies(property.AttributeProvider as FieldInfo)) property.ShouldSerialize = OnlyIfNeeded;
+        }
     }
 
     /// <summary>Whether a field is written only if the value would differ without it.</summary>

@@ -17,14 +17,15 @@ internal sealed class JsonContracts
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonContracts> Known = [];
 
     private readonly JsonSerializerOptions _plain;
+    private readonly bool _runsHooks;
     private readonly ConcurrentDictionary<string, bool> _discriminators = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, StoredType> _types = new();
     private readonly ConcurrentDictionary<Type, TypeGraph> _graphs = new();
     private readonly ConcurrentDictionary<(JsonConverter? Converter, bool IsLenient), JsonSerializerOptions> _variants = new();
 
-    private JsonContracts(JsonSerializerOptions plain)
+    private JsonContracts(JsonSerializerOptions plain, bool runsHooks = true)
     {
-        _plain = plain;
+        (_plain, _runsHooks) = (plain, runsHooks);
         Writing = Derive(ForWriting);
         Reading = Derive((type, options) => ForReading(type, options, hasComparers: false));
         ReadingComparers = Derive((type, options) => ForReading(type, options, hasComparers: true));
@@ -39,6 +40,9 @@ internal sealed class JsonContracts
 
     /// <summary>For JSON that has the marks of <see cref="KeyComparison"/>.</summary>
     public JsonSerializerOptions ReadingComparers { get; }
+
+    /// <summary>The same contracts without the program's <see cref="TypeGraph.HasHooks">hooks</see>.</summary>
+    public JsonContracts WithoutHooks => field ??= new JsonContracts(_plain, runsHooks: false);
 
     /// <summary>With <c>$id</c> and <c>$ref</c>, no part of the JSON can be read or moved by itself.</summary>
     public bool HasReferences => _plain.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
@@ -135,6 +139,7 @@ internal sealed class JsonContracts
     private JsonTypeInfo Find(Type type, JsonSerializerOptions options)
     {
         var json = _plain.TypeInfoResolver?.GetTypeInfo(type, options) ?? Reflection.GetTypeInfo(type, options)!;
+        if (!_runsHooks && json.Kind != JsonTypeInfoKind.None) (json.OnDeserialized, json.OnSerializing) = (null, null);
         return HasProperties(json) ? OrdinaryTypes.WithAllMembers(json) : json;
     }
 

@@ -17,11 +17,18 @@ internal sealed class StateCodec : IStateCodec
 {
     private readonly JsonContracts? _json;
 
-    private StateCodec(IRaftCodec plain) =>
-        (Plain, _json) = (plain, plain is JsonRaftCodec json ? JsonContracts.Of(json) : null);
+    private StateCodec(IRaftCodec plain)
+        : this(plain, plain is JsonRaftCodec json ? JsonContracts.Of(json) : null)
+    {
+    }
+
+    private StateCodec(IRaftCodec plain, JsonContracts? json) => (Plain, _json) = (plain, json);
 
     /// <summary>The program's codec.</summary>
     public IRaftCodec Plain { get; }
+
+    /// <inheritdoc cref="JsonContracts.WithoutHooks"/>
+    public StateCodec WithoutHooks => new(Plain, _json?.WithoutHooks);
 
     /// <summary>Whether only states are refused.</summary>
     private bool IsAfterCommit { get; init; }

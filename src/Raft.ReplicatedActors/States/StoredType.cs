@@ -47,6 +47,9 @@ internal sealed class StoredType
     /// <summary>Whether it is a stored collection. Only the elements that it has loaded count as its own.</summary>
     public bool HasRows { get; }
 
+    /// <summary>Whether it may change itself on purpose when it is read or written.</summary>
+    public bool HasHook => Type.IsAssignableTo(typeof(IJsonOnDeserialized)) || Type.IsAssignableTo(typeof(IJsonOnSerializing));
+
     public CollectionShape? Shape { get; }
 
     /// <summary>Whether it is a set or a dictionary, whose order may differ in its copy.</summary>

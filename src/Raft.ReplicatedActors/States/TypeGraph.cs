@@ -28,7 +28,7 @@ internal sealed class TypeGraph
         MayAlter = MayDiffer || !keys.All(key => HasFixedEquality(key.Type));
         HasDateKeys = !types.Any(type => type.Type.IsAssignableTo(typeof(IJsonOnDeserialized)))
             && keys.Any(key => Below(key).Append(key).Any(part => part.Type == typeof(DateTime)));
-        HasRows = types.Any(type => type.HasRows);
+        (HasRows, HasHooks) = (types.Any(type => type.HasRows), types.Any(type => type.HasHook));
         HasOptionalFields = types.Any(type => type.Members.Any(member => AllFields.IsOptional(member.Property)));
         IsImmutable = root.Converter is null && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
         IsValue = IsImmutable && types.All(type => type is { Element: null, Identity.IsEquality: false });
@@ -47,6 +47,9 @@ internal sealed class TypeGraph
 
     /// <summary>Whether it may contain a stored collection.</summary>
     public bool HasRows { get; }
+
+    /// <summary>Whether it may contain an object that <see cref="StoredType.HasHook"/>.</summary>
+    public bool HasHooks { get; }
 
     /// <summary>Whether reading may alter a value that another build has written in the same shape.</summary>
     public bool MayAlter { get; }

@@ -484,7 +484,8 @@ internal abstract class HandlerJob(
     private void Return(Handled handled, ActorInstance? instance)
     {
         if (!IsAbandoned) instance?.Actor.Enter(null);
-        if (handled.Outcome.HasResult && !IsDurable) Catalog.Shapes.Results.Describe(handled.Outcome, call, Handler);
+        if (!handled.Outcome.Result.IsEmpty && !IsDurable)
+            handled.Outcome.ResultShape = Catalog.Shapes.Results.TextFor(call, Handler);
         var next = instance is null || IsAbandoned || IsImport ? null
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null

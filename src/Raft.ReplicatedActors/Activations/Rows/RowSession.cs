@@ -37,7 +37,6 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     private readonly Dictionary<string, (long First, long Last)> _stamps = StampsOf(actor);
 
     /// <summary>The earlier shapes whose rows are known to be read in the same way each time.</summary>
-    private HashSet<ulong>? _steady;
     private ElementHeirs? _heirs;
 
     /// <summary>
@@ -75,7 +74,6 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         var shape = ShapeOf<T>();
         if (scheduler.Shapes.History.FindMisreading(shape, row.Value.Memory, row.Shape) is { } why)
             throw Outcomes.Unreadable(why).ToException();
-        if (row.Shape != shape.Id && row.Shape != 0 && (_steady ??= []).Add(row.Shape)) RequireSteady<T>(row);
         var element = _codec.ReadState<T>(row.Value.Memory, out unknown);
         if (unknown is UnknownMembers members) UnknownNames?.UnionWith(members.Names);
         if (KeepsChanges) (_heirs ??= new ElementHeirs(_codec)).OnRead(row, shape.Id, element, unknown);
@@ -184,19 +182,6 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         ? CollectionHandle.In(stored.State.Span, rows.Collections.Select(one => one.Id).ToHashSet().Contains)
             .ToDictionary(one => one.Handle.Id, one => (one.Handle.Stamp, one.Handle.Stamp))
         : [];
-
-    /// <summary>No command stores a new member in all rows, so one that is drawn at each reading would never settle.</summary>
-    private void RequireSteady<T>(ElementRow row)
-    {
-        var (one, other) = (_codec.ReadState<T>(row.Value.Memory, out _), _codec.ReadState<T>(row.Value.Memory, out _));
-        var (type, root) = (_codec.GraphOf(typeof(T))!.Root, ValuePath.Root(typeof(T).Name));
-        if (new Differences(keepsIdentity: false).Find(type, one, other, root) is not { } difference) return;
-        _steady!.Remove(row.Shape);
-        var member = difference.Split(' ').FirstOrDefault(word => word.StartsWith($"{root}.", StringComparison.Ordinal));
-        throw Outcomes.Unreadable(
-            $"The new member {member ?? $"of {root}"} gets another value each time a stored element of {kind.Name} is read: give "
-            + "it a constant initial value, and assign it in a handler.").ToException();
-    }
 
     private Action<ElementRow>? ReaderOf<T>()
     {

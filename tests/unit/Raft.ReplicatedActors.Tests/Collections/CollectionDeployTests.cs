@@ -270,7 +270,7 @@ public sealed class CollectionDeployTests
 
     [Fact]
     public void A_new_member_of_the_elements_that_each_reading_draws_anew_is_refused() => Fails.With<ActorFailedException>(
-        "member DrawnLine.Id gets", () => WithLine().Deploy<Rows<DrawnLine>>().Read("a", state => state.Lines[0].Id));
+        "DrawnLine.Id is not stored", () => WithLine().Deploy<Rows<DrawnLine>>().Read("a", state => state.Lines[0].Id));
 
     [Fact]
     public void Keys_of_any_length_outlast_the_change_to_rows()

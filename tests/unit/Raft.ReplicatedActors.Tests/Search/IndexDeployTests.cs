@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Raft.Actors.Clients;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Clients.Searching;
@@ -134,7 +135,7 @@ public sealed class IndexDeployTests
         var blocked = Assert.Throws<ActorFailedException>(() => next.Find(all => all.By(one => one.Id)));
         Assert.Contains("at each reading", blocked.InnerException?.Message, StringComparison.Ordinal);
 
-        foreach (var name in "abc") next.Change($"{name}", _ => { });
+        foreach (var name in "abc") next.Change($"{name}", state => state.Fixed = state.Id);
 
         var id = JsonSerializer.Deserialize<Guid>(next.Read("b", one => one.Id));
         Assert.Equal("b", next.Find(all => all.By(one => one.Id).Is(id)));
@@ -278,7 +279,11 @@ public sealed class IndexDeployTests
 
     internal sealed record Drawn : Plain
     {
-        [Indexed] public Guid Id { get; set; } = Guid.NewGuid();
+        [JsonIgnore] private readonly Guid _drawn = Guid.NewGuid();
+
+        public Guid? Fixed { get; set; }
+
+        [Indexed] public Guid Id => Fixed ?? _drawn;
     }
 
     internal sealed record Configured : Plain

@@ -99,6 +99,13 @@ public sealed class WriteBackTests
     }
 
     [Fact]
+    public void A_hook_may_change_its_object_but_does_not_hide_a_setter_that_does()
+    {
+        Assert.Null(Change<Hooked>("{'Count':1,'Credit':{'Balance':1}}"));
+        Assert.StartsWith(Altered, Change<Hooked>("{'Count':1,'Credit':{'Balance':-1}}"));
+    }
+
+    [Fact]
     public void Entries_that_a_later_build_finds_equal_are_not_merged()
     {
         Assert.Contains("loses elements", Change<List<HashSet<Trimmed>>>("[[],[{'Name':'a'},{'Name':' a'}]]"));
@@ -303,6 +310,8 @@ public sealed class WriteBackTests
     internal sealed class Hooked : IJsonOnDeserialized
     {
         public int Count { get; set; }
+
+        public Clamped.Credit? Credit { get; set; }
 
         public void OnDeserialized() => Count++;
     }
