@@ -37,8 +37,8 @@ public static class RequestContext
     public static IReadOnlyDictionary<string, string> Values => Own.Values;
 
     /// <summary>
-    /// The authenticated user; null if there is none. Only the name, the identifier and the roles travel. In a web service with
-    /// <c>UseRaft</c>, it begins as the user of the HTTP request.
+    /// The authenticated user; null if there is none. Only the name, the identifier, its issuer and the roles travel. In a web
+    /// service with <c>UseRaft</c>, it begins as the user of the HTTP request.
     /// </summary>
     /// <exception cref="ArgumentException">The context would exceed <see cref="MaxBytes"/>.</exception>
     public static ClaimsPrincipal? User

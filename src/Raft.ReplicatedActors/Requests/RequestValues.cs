@@ -74,6 +74,7 @@ internal sealed class RequestValues
             Authentication = identity.AuthenticationType,
             Name = identity.Name ?? "",
             Id = KeyOwner.IdOf(identity) ?? "",
+            Issuer = KeyOwner.IssuerOf(identity),
             Roles = { user.Identities.SelectMany(one => one.FindAll(one.RoleClaimType)).Select(role => role.Value).Distinct() },
         };
     }
@@ -81,8 +82,8 @@ internal sealed class RequestValues
     private static ClaimsPrincipal PrincipalOf(RequestUser user)
     {
         var claims = user.Roles.Select(role => new Claim(ClaimTypes.Role, role))
-            .Prepend(new Claim(ClaimTypes.NameIdentifier, user.Id))
-            .Prepend(new Claim(ClaimTypes.Name, user.Name));
+            .Prepend(new Claim(ClaimTypes.NameIdentifier, user.Id, ClaimValueTypes.String, user.Issuer))
+            .Prepend(new Claim(ClaimTypes.Name, user.Name, ClaimValueTypes.String, user.Issuer));
         return new ClaimsPrincipal(new ClaimsIdentity(claims.Where(claim => claim.Value.Length > 0), user.Authentication));
     }
 }

@@ -17,16 +17,26 @@ internal static class KeyOwner
     public static string? Of(ClaimsPrincipal? user)
     {
         if (user?.Identities.FirstOrDefault(one => one.IsAuthenticated) is not { } identity) return null;
-        return IdOf(identity) is { Length: > 0 } id ? Hash($"id {id}")
-            : identity.Name is { Length: > 0 } name ? Hash($"name {name}")
+        var issuer = IssuerOf(identity);
+        return IdOf(identity) is { Length: > 0 } id ? Hash($"id {issuer.Length} {issuer} {id}")
+            : identity.Name is { Length: > 0 } name ? Hash($"name {issuer.Length} {issuer} {name}")
             : Unidentified;
     }
 
     public static string OfToken(string name) => Hash($"token {name}");
 
+    public static string? IdOf(ClaimsIdentity identity) => IdClaimOf(identity)?.Value;
+
+    /// <summary>Returns who has issued the identifier, or else the name; empty for the application itself.</summary>
+    public static string IssuerOf(ClaimsIdentity identity)
+    {
+        var claim = IdClaimOf(identity) is { Value.Length: > 0 } id ? id : identity.FindFirst(identity.NameClaimType);
+        return claim is null or { Issuer: ClaimsIdentity.DefaultIssuer } ? "" : claim.Issuer;
+    }
+
     /// <summary>A token has <c>sub</c> in place of <see cref="ClaimTypes.NameIdentifier"/> unless claims are mapped.</summary>
-    public static string? IdOf(ClaimsIdentity identity) =>
-        (identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst("sub"))?.Value;
+    private static System.Security.Claims.Claim? IdClaimOf(ClaimsIdentity identity) =>
+        identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst("sub");
 
     private static string Hash(string owner) => Convert.ToBase64String(Digest.Of(Encoding.UTF8.GetBytes(owner)).ToBytes());
 }

@@ -17,12 +17,20 @@ public sealed class KeyOwnerTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
-    public async Task The_client_of_a_state_machine_refuses_the_key_of_another_user()
+    public Task The_client_of_a_state_machine_refuses_the_key_of_another_user() => RefusesBobAsync(user => new("sub", user));
+
+    [Theory]
+    [InlineData("sub")]
+    [InlineData(ClaimTypes.Name)]
+    public Task The_same_identifier_at_another_identity_provider_is_another_user(string type) =>
+        RefusesBobAsync(user => new(type, "1001", ClaimValueTypes.String, issuer: $"provider of {user}"));
+
+    private async Task RefusesBobAsync(Func<string, Claim> claimOf)
     {
         var app = Service.Builder(_root, "Development").UseRaft(raft => raft.AddStateMachine<KeyValueStore>("store")).Build();
         app.MapGet("/put/{user}", async (HttpContext http, string user, IRaftClient<KeyValueStore> store) =>
         {
-            http.User = UserOf(user);
+            http.User = new ClaimsPrincipal(new ClaimsIdentity([claimOf(user)], "test"));
             var keys = new KeyValueClient(store.Group);
             return $"{await keys.PutAsync("k", "v"u8.ToArray(), default, new IdempotencyKey("order"))}";
         });
@@ -33,6 +41,4 @@ public sealed class KeyOwnerTests : IDisposable
 
         Assert.Equal((HttpStatusCode.BadRequest, first), (other.StatusCode, await service.Http.GetStringAsync("/put/ann")));
     }
-
-    private static ClaimsPrincipal UserOf(string id) => new(new ClaimsIdentity([new Claim("sub", id)], "test"));
 }
