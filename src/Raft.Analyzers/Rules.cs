@@ -15,7 +15,8 @@ internal static class Rules
     public static readonly DiagnosticDescriptor Randomness = New(
         "RAFT002",
         "A state machine uses random numbers",
-        "{0} differs between the replicas of {1}; use Random or NewGuid() of the CommandContext");
+        "{0} differs between the replicas of {1}; use Random or NewGuid() of the CommandContext, or, since those are not secret, "
+        + "put a secret into the command");
 
     public static readonly DiagnosticDescriptor Outside = New(
         "RAFT003",

@@ -85,8 +85,8 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public Random Random => Draw().Random;
 
     /// <summary>
-    /// Returns a new id (RFC 9562, version 8), which is not secret. It repeats in a simulation, and when a handler that awaits
-    /// runs again for the same command.
+    /// Returns a new id (RFC 9562, version 8), which is not secret: the caller can compute it. It repeats in a simulation,
+    /// and when a handler that awaits runs again for the same command.
     /// </summary>
     public Guid NewGuid()
     {

@@ -37,7 +37,7 @@ internal static class RerunCheck
                     InterfaceRules.Unrepeatable,
                     operation.Where(),
                     $"{source} differs if {handler.FullName()} runs again on a new leader, but the actors that it awaits keep "
-                    + $"what they got first; use {instead}");
+                    + $"what they got first; use {instead}, or, since that is not secret, pass a secret as an argument");
         }
     }
 
