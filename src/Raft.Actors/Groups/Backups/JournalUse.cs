@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Backups;
 
@@ -29,11 +30,30 @@ internal static class JournalUses
 
     /// <summary>Reads the first events. A few tell whether the journal is blank.</summary>
     /// <exception cref="IOException">The journal can't be read.</exception>
-    public static Task<JournalUse> ReadStartAsync(ActorSystem system, string persistenceId, long events = 16)
+    public static async Task<JournalUse> ReadStartAsync(ActorSystem system, string persistenceId, long events = 16)
     {
-        var found = new TaskCompletionSource<JournalUse>(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.ActorOf(ActorProps.Create(() => new JournalProbe(persistenceId, events, found)));
-        return found.Task;
+        var use = JournalUse.Blank;
+        await ProbeAsync(system, persistenceId, events, (next, _) => use = use.After(next)).ConfigureAwait(false);
+        return use;
+    }
+
+    /// <summary>Returns the cluster of a whole restore of a file or an archive that no node has begun, or null.</summary>
+    /// <exception cref="IOException">The journal can't be read.</exception>
+    public static async Task<ClusterId?> FindUnusedRestoreAsync(ActorSystem system, string persistenceId)
+    {
+        // Only a restore begins with a snapshot, so a usual start reads one event.
+        var isRestore = false;
+        await ProbeAsync(system, persistenceId, 1, (first, number) => isRestore = first is SnapshotPartSaved && number == 1)
+            .ConfigureAwait(false);
+        if (!isRestore) return null;
+        SnapshotSaved? restored = null;
+        var isUnused = false;
+        await ProbeAsync(system, persistenceId, long.MaxValue, (next, _) =>
+        {
+            restored ??= next as SnapshotSaved;
+            isUnused = next is RestoreCompleted || (ReferenceEquals(next, restored) && !restored.IsBase);
+        }).ConfigureAwait(false);
+        return isUnused ? restored?.Formed.Cluster : null;
     }
 
     /// <summary>Returns what a journal has with one more event.</summary>
@@ -45,4 +65,11 @@ internal static class JournalUses
         (JournalUse.CutOff, RestoreCompleted) => JournalUse.Restored,
         _ => JournalUse.Used,
     };
+
+    private static Task ProbeAsync(ActorSystem system, string persistenceId, long events, Action<object, long> read)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.ActorOf(ActorProps.Create(() => new JournalProbe(persistenceId, events, read, ended)));
+        return ended.Task;
+    }
 }

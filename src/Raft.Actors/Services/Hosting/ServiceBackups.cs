@@ -30,6 +30,9 @@ internal sealed class ServiceBackups
 
     private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a restored process waits for a storage that hangs.</summary>
+    private static readonly TimeSpan MaxCallTime = TimeSpan.FromSeconds(25);
+
     private readonly ActorSystem _system;
     private readonly BackupSetup _setup;
     private readonly RaftSettings _first;
@@ -56,8 +59,8 @@ internal sealed class ServiceBackups
     private string RestoreSetting => _setup.Options.IsOfNodeProgram ? "RAFT_BACKUP_RESTORE_IF_EMPTY" : "RestoreIfEmpty";
 
     /// <summary>
-    /// Restores the newest point if that is due, or keeps an empty process from beginning a service beside its backups. It
-    /// blocks, because any use of a group would start it.
+    /// Restores the newest point if that is due, or keeps an empty process from beginning a service beside its backups, and a
+    /// restored one from beginning beside the original. It blocks, because any use of a group would start it.
     /// </summary>
     /// <returns>Null if the service has no automatic backups.</returns>
     /// <exception cref="RaftConfigurationException">The process can neither restore nor join.</exception>
@@ -72,6 +75,7 @@ internal sealed class ServiceBackups
         try
         {
 #pragma warning disable VSTHRD002, RS0030 // No actor runs on the thread that starts the host.
+            backups.RefuseSecondServiceAsync().GetAwaiter().GetResult();
             (setup.Options.RestoreIfEmpty ? backups.RestoreIfEmptyAsync(program) : backups.WaitIfEmptyAsync(program))
                 .GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002, RS0030
@@ -127,6 +131,32 @@ internal sealed class ServiceBackups
         catch (IOException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Only an answer stops the start: a restored service must not depend on the storage.</summary>
+    private async Task RefuseSecondServiceAsync()
+    {
+        var (log, self, address) = (_service.Log, _service.Self, _setup.Bucket.Address);
+        try
+        {
+            var restored = await JournalUses.FindUnusedRestoreAsync(_system, _first.PersistenceId).ConfigureAwait(false);
+            if (restored?.IsDrill() != false) return;
+            using var late = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
+            late.CancelAfter(MaxCallTime);
+
+            // At an address without backups, the empty members of this cluster would answer that they are about to have data.
+            if ((await ArchiveContents.ReadAsync(_setup.Bucket, late.Token).ConfigureAwait(false)).IsEmpty) return;
+            log.Info("{Node} is restored, and asks through {Address} whether the former service still runs.", self, address);
+            _ = _listening.Value;
+            if (await _calls.CallAsync(others: [], late.Token).ConfigureAwait(false) is not { } alive) return;
+            throw new RaftConfigurationException(
+                $"{self} is restored, and does not start: another process, {alive}, still runs with the backups at {address}. "
+                + "Stop the former service first; or for a copy beside it, restore again with --drill.");
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException)
+        {
+            log.Warning("{Node} can't tell whether another service runs with {Address}: {Reason}", self, address, e.Message);
         }
     }
 

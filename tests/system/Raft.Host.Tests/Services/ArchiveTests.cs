@@ -4,6 +4,8 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Sqlite;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Raft.ReplicatedActors;
 using Xunit;
 
@@ -147,6 +149,59 @@ public sealed class ArchiveTests
         Assert.Equal(1, await CoinsAsync(shop, "till"));
     }
 
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restored_copy_does_not_start_beside_the_running_service(bool isFromFile)
+    {
+        await using var shop = NewShop(out var backups);
+        await shop.StartAsync("n1");
+        await ArchivedAsync(shop, backups);
+        using var file = new MemoryStream();
+        await (await shop["n1"].OpenBackupAsync()).CopyToAsync(file);
+        file.Position = 0;
+        await using var copy = new Shop { More = shop.More, MoreActors = shop.MoreActors };
+        await using (var node = await OpenAsync(copy))
+            await (isFromFile ? (Task)node.RestoreAsync(file, ["n1"]) : node.RestoreArchiveAsync(backups, ["n1"]));
+
+        var refused = await Assert.ThrowsAnyAsync<RaftConfigurationException>(() => copy.StartAsync("n1"));
+
+        Assert.All(["still runs", "--drill"], text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_drill_starts_beside_the_running_service()
+    {
+        await using var shop = NewShop(out var backups);
+        await shop.StartAsync("n1");
+        await AddCoinAsync(shop, "till");
+        await ArchivedAsync(shop, backups);
+        await using var drill = new Shop { More = shop.More, MoreActors = shop.MoreActors };
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["restore", backups.To!, "--drill", "--data", drill.PathOf("n1"), "--members", "n1"]);
+
+        await drill.StartAsync("n1");
+
+        Assert.Equal(1, await CoinsAsync(drill, "till"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_restored_service_starts_although_the_storage_fails()
+    {
+        await using var shop = NewShop(out var backups);
+        await shop.StartAsync("n1");
+        await AddCoinAsync(shop, "till");
+        await ArchivedAsync(shop, backups);
+        await shop.StopAsync();
+        shop.Lose("n1");
+        await using (var node = await OpenAsync(shop)) await node.RestoreArchiveAsync(backups, ["n1"]);
+        await File.WriteAllTextAsync(backups.To = shop.PathOf("broken"), "A file can't be listed.");
+
+        await shop.StartAsync("n1");
+
+        Assert.Equal(1, await CoinsAsync(shop, "till"));
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_restart_keeps_the_history_and_a_restore_gets_past_damaged_bases()
     {
@@ -212,10 +267,13 @@ public sealed class ArchiveTests
     {
         await shop.StopAsync();
         shop.Lose(["n1", .. others]);
-        await using (var node = await RaftOfflineNode.OpenAsync("shop", "n1", akka => akka.WithSqliteJournal(shop.PathOf("n1"))))
+        await using (var node = await OpenAsync(shop))
             Assert.Equal(at, await node.RestoreArchiveAsync(backups, ["n1", .. others], at));
         await shop.StartAsync(["n1", .. others]);
     }
+
+    private static Task<RaftOfflineNode> OpenAsync(Shop shop) =>
+        RaftOfflineNode.OpenAsync("shop", "n1", akka => akka.WithSqliteJournal(shop.PathOf("n1")));
 
     public sealed record Hire : ICommand;
 
