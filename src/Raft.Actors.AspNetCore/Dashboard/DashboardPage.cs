@@ -21,7 +21,7 @@ internal sealed record DashboardPage
     /// <summary>Other paths, relative to the page, for the list at the end of the page.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>A warning about the server that everybody must see; null for none.</summary>
+    /// <summary>The warning about <c>RAFT_INSECURE</c>; null for none. With it, the page logs in without TLS, too.</summary>
     public string? Warning { get; init; }
 
     /// <summary>The operations of the status view, if the page is that view; null if it has all operations of its API.</summary>

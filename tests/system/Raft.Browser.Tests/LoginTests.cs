@@ -98,6 +98,37 @@ public sealed class LoginTests(Dashboard dashboard)
         await Expect(page.Page.Locator("#keys li")).ToHaveCountAsync(0);
     }
 
+    [BrowserFact]
+    public async Task Plain_HTTP_takes_a_token_on_loopback_but_not_from_a_network()
+    {
+        using var data = new TempFolder();
+        var url = new Uri($"http://localhost:{RaftProcess.FreePorts(1)}/");
+        await using var cluster = await RaftProcess.StartAsync(
+            "Requests need a token",
+            ["dev", "--nodes", "1", "--data", data.Path, "--port", $"{url.Port}"],
+            new() { ["RAFT_REQUIRE_TOKENS"] = "1" });
+        await using (var near = await dashboard.LoadAsync(url, options: null))
+            await Expect(near.Page.Locator("#token")).ToBeVisibleAsync();
+
+        // The browser sees a host on a network, and the test answers each request from loopback.
+        var hasSentSecret = false;
+        async Task ForwardAsync(IRoute route)
+        {
+            hasSentSecret |= route.Request.Headers.ContainsKey("authorization");
+            var local = new Uri(url, new Uri(route.Request.Url).PathAndQuery);
+            var answer = await route.FetchAsync(new() { Url = $"{local}", Headers = [] });
+            await route.FulfillAsync(new() { Response = answer });
+        }
+
+        await using var far = await dashboard.LoadAsync(
+            new Uri("http://raft.test/#token=secret"), options: null, context => context.RouteAsync("**/*", ForwardAsync));
+
+        await Expect(far.Page.Locator("#no-login")).ToContainTextAsync("without TLS");
+        await Expect(far.Page.Locator("#no-login")).ToBeVisibleAsync();
+        await Expect(far.Page.Locator("#token")).ToBeHiddenAsync();
+        Assert.False(hasSentSecret);
+    }
+
     private static async Task LogInAsync(DashboardPage page, string token)
     {
         await page.Page.FillAsync("#token", token.Trim());

@@ -6,6 +6,9 @@ import { SharedLogin } from "./shared-login.js";
 const linkPrefix = "#login=";
 const tokenPrefix = "#token=";
 
+/** Only a server with RAFT_INSECURE shows a warning. */
+const trustsNetwork = document.querySelector(".server-warning") !== null;
+
 /** The status view takes no token. It points to the page that does, on the same port. */
 export function offerSecurePage() {
   document.body.classList.add("is-status-view");
@@ -15,8 +18,9 @@ export function offerSecurePage() {
 
 /** Returns the name and the role of the token, as soon as the server has accepted one. */
 export async function logIn() {
-  const shared = new SharedLogin();
   byId("controls").hidden = byId("connection").hidden = true;
+  if (!isSecureContext && !trustsNetwork) await refuse();
+  const shared = new SharedLogin();
   if (!operations.has("GET tokens")) {
     say(byId("token-help"), "The token of the operators is in the service's configuration, or in operator/token in its data.");
     say(byId("link-help"), "Or open a login link: the service prints one in Development, and so does raft token link.");
@@ -32,6 +36,13 @@ export async function logIn() {
   addEventListener("unauthorized", () => leave(shared, login));
   shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());
   return caller;
+}
+
+/** Never returns. Only the browser can tell a network from a forwarded port, or from a proxy that ends TLS. */
+function refuse() {
+  history.replaceState(null, "", location.pathname);
+  byId("no-login").hidden = false;
+  return new Promise(() => {});
 }
 
 /** The links on Aspire's dashboard have the token itself, because they must work more than once. */
