@@ -40,6 +40,9 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
                 throw new CommandFailedException($"nothing was restored: {e.Message}");
             throw;
         }
+
+        await console.Output.WriteLineAsync(
+            "A token that was revoked after the backup is valid again: check raft token list, and repeat raft token revoke.");
     }
 
     private string? WhyMisused(string source, bool isAddress) =>

@@ -86,7 +86,8 @@ public sealed class BackupsCommandTests : IDisposable
         await CommandLine.ExpectAsync(ExitCode.Failed, ["backups", Address]);
         var listed = await CommandLine.RunAsync([], ["backups", Address, "--json"], false, Settings("n1"), default);
         var time = $"{JsonNode.Parse(listed.EndedWith(ExitCode.Done).Output)!["histories"]![0]!["spans"]![0]!["to"]}";
-        Assert.Contains(time, await RestoreAsync(ExitCode.Done, "--at", time, "--drill"), StringComparison.Ordinal);
+        var said = await RestoreAsync(ExitCode.Done, "--at", time, "--drill");
+        Assert.All([time, "raft token revoke"], text => Assert.Contains(text, said, StringComparison.Ordinal));
 
         await using (await InProcessNode.StartAsync(Settings("lost")))
         {
