@@ -30,7 +30,19 @@ internal sealed class ReplicaHashes(int version)
     private LogIndex _origin;
     private ulong _adopted;
     private (LogIndex Index, ulong Hash, bool IsOfRows) _state;
+    private (Point Previous, Point Last) _reported;
     private volatile LogIndex[] _skipped = [];
+    private volatile bool _isDisputed;
+
+    /// <summary>The node's <c>raft.comparison-version</c>.</summary>
+    public int Version => version;
+
+    /// <summary>Whether no replica can be trusted. Snapshots keep that, because a restart does not make the states equal.</summary>
+    public bool IsDisputed
+    {
+        get => _isDisputed;
+        set => _isDisputed = value;
+    }
 
     /// <summary>The newest commands that were skipped.</summary>
     public IReadOnlyList<LogIndex> Skipped => _skipped;
@@ -82,15 +94,17 @@ internal sealed class ReplicaHashes(int version)
     /// <summary>Returns the hashes after an entry; null if it is not applied yet, or they are not remembered.</summary>
     public Fingerprint? At(LogIndex index)
     {
+        lock (_lock) return PointAt(index) is { } point ? FingerprintOf(point) : null;
+    }
+
+    /// <summary>Notes that the replica reports at an entry, and returns its results since the entry of the report before.</summary>
+    public RecentResults OnReported(LogIndex index)
+    {
         lock (_lock)
         {
-            if (_newest.Index == index) return FingerprintOf(_newest);
-            foreach (var point in _samples)
-            {
-                if (point.Index == index) return FingerprintOf(point);
-            }
-
-            return null;
+            if (index > _reported.Last.Index && PointAt(index) is { } point) _reported = (_reported.Last, point);
+            var (previous, last) = _reported;
+            return index == last.Index ? new RecentResults(previous.Index, last.Results - previous.Results) : default;
         }
     }
 
@@ -108,7 +122,7 @@ internal sealed class ReplicaHashes(int version)
     /// <summary>What a snapshot keeps. It is taken between two batches.</summary>
     public HashesState State()
     {
-        lock (_lock) return new HashesState(FingerprintOf(_newest), _skipped);
+        lock (_lock) return new HashesState(FingerprintOf(_newest), _skipped, _isDisputed);
     }
 
     /// <summary>
@@ -121,13 +135,28 @@ internal sealed class ReplicaHashes(int version)
         var kept = stored?.Fingerprint.Version == version ? stored.Fingerprint : null;
         (_results, _skips) = (kept?.Results ?? 0, stored?.Fingerprint.Skips ?? 0);
         _skipped = [.. stored?.Skipped ?? []];
+
+        // A restore or a recovery renumbers the state, which the operator has thereby chosen to trust.
+        _isDisputed = stored is { IsDisputed: true } && kept?.Index == index;
         lock (_lock)
         {
             _samples.Clear();
             (_newest, _newestSample) = (new Point(index, _results, _skips), LogIndex.Zero);
+            _reported = (_newest, _newest);
             (_origin, _adopted) = (kept?.Origin ?? index, 0);
             _state = kept is null ? default : (kept.StateIndex, kept.State, kept.IsOfRows);
         }
+    }
+
+    private Point? PointAt(LogIndex index)
+    {
+        if (_newest.Index == index) return _newest;
+        foreach (var point in _samples)
+        {
+            if (point.Index == index) return point;
+        }
+
+        return null;
     }
 
     private Fingerprint FingerprintOf(Point point) =>

@@ -129,13 +129,15 @@ internal static class SnapshotFormat
         RowsIndex = hashes.Fingerprint.Rows().Index,
         Rows = hashes.Fingerprint.Rows().Hash,
         Skipped = { hashes.Skipped.Select(index => index.Value) },
+        IsDisputed = hashes.IsDisputed,
     };
 
     private static HashesState FromProto(Hashes p) => new(
         new Fingerprint(
             new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
             .WithRows(p.RowsIndex, p.Rows),
-        [.. p.Skipped.Select(index => new LogIndex(index))]);
+        [.. p.Skipped.Select(index => new LogIndex(index))],
+        p.IsDisputed);
 
     private static Proto.Types ToProto(TypeRecord types) => new()
     {

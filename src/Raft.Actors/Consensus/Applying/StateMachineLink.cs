@@ -102,6 +102,10 @@ internal sealed class StateMachineLink(
     /// <summary>Whether the other members have outvoted this replica.</summary>
     public bool HasDiverged => integrity.Comparison.HasDiverged;
 
+    /// <summary>Returns the refusal of a command or a query while no replica can be trusted; otherwise null.</summary>
+    public ReadOnly? RefusalInDispute(long requestId) =>
+        integrity.Comparison.Refusal is { } why ? new ReadOnly(requestId, why) { Code = RefusalCodes.ReplicasDiffer } : null;
+
     /// <inheritdoc cref="ReplicaComparison.ConfirmedAt"/>
     public LogIndex ConfirmedAt => integrity.Comparison.ConfirmedAt;
 
@@ -150,6 +154,11 @@ internal sealed class StateMachineLink(
         var stores = store.Start(context, Capabilities, numbers);
         Quota.Start(Capabilities, store);
         telemetry.Gauges.Alarms = integrity;
+
+        // The replicas of actors and of the store run no code of the program, and the operator's tokens are in the store.
+        var node = context.Self;
+        if (!Decides && Capabilities.Leading is null)
+            integrity.Comparison.KeepDispute = () => node.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
         Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
         var adapter = Capabilities.Waiting is null

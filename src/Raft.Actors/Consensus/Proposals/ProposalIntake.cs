@@ -49,6 +49,8 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
             else if (WhyUnreadable(proposal) is { } misread)
                 Refuse(proposal, new RequestRefused(proposal.RequestId, misread) { Code = RefusalCodes.Unreadable }, "invalid");
+            else if (proposal.Kind == EntryKind.Command && machine.RefusalInDispute(proposal.RequestId) is { } disputed)
+                Refuse(proposal, disputed, "diverged");
             else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
                 RefuseUnlessWeighed(proposal, noSpace);
             else if (machine.Leases?.Refusal(proposal) is { } tooMany)
@@ -94,6 +96,8 @@ internal sealed class ProposalIntake(
         if (reads.HoldsRefusals) reads.BeginReadRound();
     }
 
+    /// <summary>In a dispute, the first answer to a repeated command is as doubtful as any other.</summary>
     private bool TryHoldRefusal(Proposal proposal, ClientReply refusal) =>
-        reads.TryHoldRefusal(proposal, refusal, queue.UncommittedProposals);
+        refusal is not ReadOnly { Code: RefusalCodes.ReplicasDiffer }
+        && reads.TryHoldRefusal(proposal, refusal, queue.UncommittedProposals);
 }

@@ -33,7 +33,9 @@ internal sealed class QueryIntake(NodeContext node, StateMachineLink machine)
         List<ClientReply>? refusals = null;
         foreach (var query in request.Queries)
         {
-            if (!machine.HasRoom() || !tryAdd(node.Sender, query))
+            if (!query.IsBarrier && machine.RefusalInDispute(query.RequestId) is { } disputed)
+                (refusals ??= []).Add(disputed);
+            else if (!machine.HasRoom() || !tryAdd(node.Sender, query))
                 (refusals ??= []).Add(new Overloaded(query.RequestId));
         }
 

@@ -187,7 +187,7 @@ internal sealed record NotLeader(long RequestId) : ClientReply(RequestId);
 /// <param name="RequestId">The answered request.</param>
 internal sealed record Overloaded(long RequestId) : ClientReply(RequestId);
 
-/// <summary>The leader's disk or quota takes no commands; the request had no effect. Try again later.</summary>
+/// <summary>A disk, the quota or differing replicas stop the request; it had no effect. Try again later.</summary>
 /// <param name="RequestId">The answered request.</param>
 /// <param name="Reason">What is wrong, as a sentence.</param>
 internal sealed record ReadOnly(long RequestId, string Reason) : ClientReply(RequestId)
@@ -214,6 +214,7 @@ internal static class RefusalCodes
 {
     public const string UpgradeNeeded = "upgrade-needed";
     public const string KeyIsUsed = "idempotency-key-used";
+    public const string ReplicasDiffer = "replicas-differ";
 
     /// <summary>A leader of an earlier release has appended the command, so its idempotency key is used up.</summary>
     public const string UnknownCommand = "unknown-command";

@@ -28,7 +28,19 @@ internal sealed record Fingerprint(
 /// <param name="Node">The member.</param>
 /// <param name="Fingerprint">Its hashes.</param>
 /// <param name="HasAlarm">Whether it knows of a difference, and so needs the reports that may end it.</param>
-internal sealed record ReplicaReport(NodeId Node, Fingerprint Fingerprint, bool HasAlarm);
+internal sealed record ReplicaReport(NodeId Node, Fingerprint Fingerprint, bool HasAlarm)
+{
+    /// <summary>Its results since its previous report. Release 0.5 neither reports them nor passes them on.</summary>
+    public RecentResults Recent { get; init; }
+
+    /// <summary>Whether it refuses commands and queries, because no replica can be trusted.</summary>
+    public bool IsDisputed { get; init; }
+}
+
+/// <summary>The newest results of a replica. Unlike the sum of all, they are never those of an earlier build.</summary>
+/// <param name="After">The entry after which they begin.</param>
+/// <param name="Hash">The sum of their hashes; 0 if there are none.</param>
+internal readonly record struct RecentResults(LogIndex After, ulong Hash);
 
 /// <summary>The part of a heartbeat with which the leader compares the replicas.</summary>
 /// <param name="Index">The index for which the follower shall report its hashes.</param>

@@ -30,6 +30,9 @@ internal static class ComparisonCodec
         RowsIndex = m.Fingerprint.Rows().Index,
         Rows = m.Fingerprint.Rows().Hash,
         HasAlarm = m.HasAlarm,
+        RecentAfter = m.Recent.After.Value,
+        Recent = m.Recent.Hash,
+        IsDisputed = m.IsDisputed,
     };
 
     private static ReplicaReport Decode(ReplicaReportMessage p) => new(
@@ -37,5 +40,9 @@ internal static class ComparisonCodec
         new Fingerprint(
             new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
             .WithRows(p.RowsIndex, p.Rows),
-        p.HasAlarm);
+        p.HasAlarm)
+    {
+        Recent = new RecentResults(new LogIndex(p.RecentAfter), p.Recent),
+        IsDisputed = p.IsDisputed,
+    };
 }

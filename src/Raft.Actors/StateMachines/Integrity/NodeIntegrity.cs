@@ -47,7 +47,7 @@ internal sealed class NodeIntegrity : IStateMachineAlarms
     public NodeStatus AddTo(NodeStatus status) => status with
     {
         ApplyAlarm = Guards.Calls.Alarm,
-        DivergenceAlarm = Comparison.Alarm,
+        DivergenceAlarm = Comparison.Refusal is { } why ? $"{Comparison.Alarm ?? Verdicts.Headline} {why}" : Comparison.Alarm,
         HasDiverged = Comparison.HasDiverged,
         SkippedCommands = Guards.Hashes.Skipped,
     };

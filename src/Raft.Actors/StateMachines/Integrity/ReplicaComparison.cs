@@ -31,6 +31,12 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
     /// <summary>Whether this node's replica differs from that of a majority.</summary>
     public bool HasDiverged { get; private set; }
 
+    /// <summary>Why this node refuses commands and queries; null if it does not.</summary>
+    public string? Refusal => hashes.IsDisputed ? Dispute.Reason : null;
+
+    /// <summary>Requests a snapshot, which keeps the beginning or the end of a dispute; null if the group has none.</summary>
+    public Action? KeepDispute { private get; set; }
+
     /// <summary>The newest index at which this node, as a leader, has found that no majority outvotes its state.</summary>
     public LogIndex ConfirmedAt { get; private set; }
 
@@ -78,8 +84,13 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         return Report(comparison.Index);
     }
 
-    private ReplicaReport? Report(LogIndex index) =>
-        index > LogIndex.Zero && hashes.At(index) is { } own ? new ReplicaReport(self, own, Alarm is not null) : null;
+    private ReplicaReport? Report(LogIndex index) => index > LogIndex.Zero && hashes.At(index) is { } own
+        ? new ReplicaReport(self, own, (Alarm ?? Refusal) is not null)
+        {
+            Recent = hashes.OnReported(index),
+            IsDisputed = hashes.IsDisputed,
+        }
+        : null;
 
     private Comparison EndRound(ClusterConfiguration members)
     {
@@ -119,8 +130,21 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         ];
         if (index <= hashes.Newest.Applied) _judged = index;
         _verdicts.Judge(reports, agreedAt, members);
-        AdoptOldest(reports, members);
         Announce();
+        JudgeDispute(reports, members);
+        if (!hashes.IsDisputed) AdoptOldest(reports, members);
+    }
+
+    private void JudgeDispute(ReplicaReport[] reports, ClusterConfiguration members)
+    {
+        if (KeepDispute is null || hashes.Version == 0) return;
+        var comparable = Array.FindAll(reports, report => report.Fingerprint.Version == hashes.Version);
+        var wasDisputed = hashes.IsDisputed;
+        if (Dispute.After(wasDisputed, comparable, members) == wasDisputed) return;
+        hashes.IsDisputed = !wasDisputed;
+        KeepDispute();
+        if (wasDisputed) log.Info("{Node} finds that a majority agrees, and accepts commands and queries again.", self);
+        else log.Error("{Headline} {Reason}", Verdicts.Headline, Dispute.Reason);
     }
 
     /// <summary>A leader of an earlier release passes a report on without its hash of rows.</summary>

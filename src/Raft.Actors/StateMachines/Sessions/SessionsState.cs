@@ -36,7 +36,8 @@ internal sealed record TypeRecord(Term CheckedTerm, ReadOnlyMemory<byte> Command
 /// <summary>The hashes of a replica.</summary>
 /// <param name="Fingerprint">The hashes after the snapshot's last entry.</param>
 /// <param name="Skipped">The last commands that were skipped.</param>
-internal sealed record HashesState(Fingerprint Fingerprint, IReadOnlyList<LogIndex> Skipped);
+/// <param name="IsDisputed">Whether the replica refused commands and queries, because none could be trusted.</param>
+internal sealed record HashesState(Fingerprint Fingerprint, IReadOnlyList<LogIndex> Skipped, bool IsDisputed);
 
 /// <summary>An open session.</summary>
 /// <param name="Id">The session.</param>

@@ -43,18 +43,15 @@ public sealed class DivergenceTests : IDisposable
         _cluster.Read("c1").ExpectDone("2");
     }
 
-    [Theory]
-    [InlineData(2, "n1, n2")]
-    [InlineData(3, "n1, n2, n3")]
-    public void Without_a_majority_for_one_hash_all_raise_the_alarm_and_go_on_serving(int nodes, string names)
+    [Fact]
+    public void Two_replicas_that_differ_raise_the_alarm_and_go_on_serving()
     {
-        Start(nodes);
-        ((Tally)_machines.Of("n2")).Count += 5;
+        Start(nodes: 2);
 
         Corrupt("n1");
 
         Assert.All(Alarms("n1 n2"), alarm => Assert.Equal(
-            $"Replicas have diverged. The results of {names} differ at index 3 (all agreed at 2), and no majority shows which "
+            "Replicas have diverged. The results of n1, n2 differ at index 3 (all agreed at 2), and no majority shows which "
             + "are right.",
             alarm));
         _cluster.ReadStale("n1").ExpectDone();

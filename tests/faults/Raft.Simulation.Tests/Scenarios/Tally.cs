@@ -14,15 +14,19 @@ internal sealed class Tally : ICanonicalStateMachine
     /// <summary>Whether "boom" is a command like any other.</summary>
     public bool IsFixed { get; set; }
 
+    /// <summary>What this build writes before each result.</summary>
+    public string Format { get; set; } = "";
+
+    private string Text => Count.ToString(CultureInfo.InvariantCulture);
+
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         if (command.Span.SequenceEqual("boom"u8) && !IsFixed) throw new InvalidOperationException("It went boom");
         Count++;
-        return command.Span.SequenceEqual("quiet"u8) ? default : Query(default);
+        return command.Span.SequenceEqual("quiet"u8) ? default : Encoding.UTF8.GetBytes(Format + Text);
     }
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
-        Encoding.UTF8.GetBytes(Count.ToString(CultureInfo.InvariantCulture));
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => Encoding.UTF8.GetBytes(Text);
 
     public void TakeSnapshot(IBufferWriter<byte> snapshot) => snapshot.Write(Query(default).Span);
 

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Hosting.Tests.Hosts;
+
+/// <summary>The way out of a group whose <c>Apply</c> is not deterministic (docs/operate/state-machine.md).</summary>
+[Trait(Lane.Name, Lane.CI)]
+public sealed class DifferingReplicasTests : IDisposable
+{
+    private static readonly string[] Names = ["n1", "n2", "n3"];
+
+    private readonly TempFolder _former = new();
+    private readonly TempFolder _restored = new();
+    private readonly int _port = RaftProcess.FreePorts(3);
+
+    public void Dispose()
+    {
+        _former.Dispose();
+        _restored.Dispose();
+    }
+
+    [Fact]
+    public async Task A_group_that_refuses_gives_a_backup_of_a_chosen_node_and_serves_that_state_after_a_restore()
+    {
+        using var backup = new MemoryStream();
+        string acknowledged;
+        var nodes = await StartAllAsync(_former);
+        await using (Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2])
+        {
+            var (client, group) = (n1.Get<IRaftClient<Voucher>>(), n1.Get<RaftGroup>());
+            await Eventually.TrueAsync(async () => (await group.GetClusterAsync(TimeSpan.FromSeconds(5)))
+                .Count(node => node.Status is { LeaderId: not null, LastApplied.Value: > 0 }) == 3);
+            acknowledged = await client.ProposeAsync("draw");
+            await Eventually.TrueAsync(async () => (await group.GetClusterAsync(TimeSpan.FromSeconds(5)))
+                .All(node => node.Status?.DivergenceAlarm?.Contains("refuses", StringComparison.Ordinal) == true));
+
+            var refusal = await Assert.ThrowsAsync<RaftUnavailableException>(async () => await client.ProposeAsync("draw"));
+            Assert.Contains("restore a backup of the node that you trust", refusal.Message, StringComparison.Ordinal);
+            await Assert.ThrowsAsync<RaftUnavailableException>(async () => await client.QueryAsync(0));
+            var trusted = nodes.Single(node => acknowledged == node.Get<Dice>().Side);
+            await (await trusted.Get<RaftGroups>().OpenBackupAsync()).CopyToAsync(backup);
+        }
+
+        backup.Position = 0;
+        await using (var node = await RaftOfflineNode.OpenAsync(
+            "raft", "n1", akka => akka.WithSqliteJournal(Path.Combine(_restored.File("data"), "n1"))))
+            await node.RestoreAsync(backup, Names);
+
+        nodes = await StartAllAsync(_restored);
+        await using Service first = nodes[0], second = nodes[1], third = nodes[2];
+        Assert.Equal(acknowledged, await first.Get<IRaftClient<Voucher>>().QueryAsync(0));
+        Assert.Equal(acknowledged, await third.Get<IRaftClient<Voucher>>().ProposeAsync("keep"));
+    }
+
+    private Task<Service[]> StartAllAsync(TempFolder root) => Task.WhenAll(Names.Select(name =>
+    {
+        var members = string.Join(',', Names.Select((member, i) => $"{member}=127.0.0.1:{_port + i}"));
+        var builder = Service.Builder(root, "Production", $"NodeId={name}", $"Members={members}");
+        builder.Services.AddSingleton(new Dice(name));
+        return Service.StartAsync(builder.UseRaft(raft => raft.AddStateMachine<Voucher>("vouchers")).Build());
+    }));
+
+    /// <summary>Like a package's source of random values, it differs between the nodes, and no analyzer sees that.</summary>
+    public sealed record Dice(string Side);
+
+    public sealed class Voucher(Dice dice) : RaftStateMachine<string, string, string, int, string>("")
+    {
+        protected override string Apply(CommandContext context, string command) => State = command == "draw" ? dice.Side : State;
+
+        protected override string Query(int query) => State;
+    }
+}
