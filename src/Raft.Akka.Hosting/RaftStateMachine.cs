@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
+using Google.Protobuf.WellKnownTypes;
+using Raft.Actors.Execution;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Kinds;
@@ -28,7 +30,7 @@ namespace Raft.Hosting;
 /// <typeparam name="TQuery">The type of all queries.</typeparam>
 /// <typeparam name="TAnswer">The type of their answers.</typeparam>
 public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswer>
-    : RaftStateMachine<TCommand, TResult, TQuery, TAnswer>
+    : RaftStateMachine<TCommand, TResult, TQuery, TAnswer>, IHasCapabilities
 {
     private static readonly Lazy<StateCodec> Checked = new(() =>
     {
@@ -61,6 +63,16 @@ public abstract class RaftStateMachine<TState, TCommand, TResult, TQuery, TAnswe
 
     /// <summary>It is not used: the client throws if the leader can't read its command.</summary>
     protected sealed override TResult Unreadable => default!;
+
+    private static TypeGraph Graph => Checked.Value.GraphOf(typeof(TState))!;
+
+    Capabilities IHasCapabilities.Capabilities => new()
+    {
+        Commands = ((IHasCodec)this).Commands,
+        CaptureCanonical = () =>
+            StateHash.Of(Graph, State) is { } hash ? JoinedCapture.Of(new UInt64Value { Value = hash }) : null,
+        Build = StateHash.BuildOf(Graph, GetType()),
+    };
 
     /// <inheritdoc/>
     public sealed override void TakeSnapshot(IBufferWriter<byte> snapshot) =>

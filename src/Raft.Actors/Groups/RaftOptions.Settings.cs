@@ -259,7 +259,7 @@ public sealed partial class RaftOptions
     public int? ComparisonVersion { get; set; }
 
     /// <summary>
-    /// Log time between two comparisons of the whole state of an <c>ICanonicalStateMachine</c>; zero turns them off. The same on
+    /// Log time between two comparisons of the whole state, if that is typed or canonical; zero turns them off. The same on
     /// all nodes. Default 600 s.
     /// </summary>
     public TimeSpan? StateCheckInterval { get; set; }

@@ -29,7 +29,7 @@ internal sealed class ReplicaHashes(int version)
     private LogIndex _newestSample;
     private LogIndex _origin;
     private ulong _adopted;
-    private (LogIndex Index, ulong Hash, bool IsOfRows) _state;
+    private (LogIndex Index, ulong Hash, bool IsOfRows, ulong Build) _state;
     private (Point Previous, Point Last) _reported;
     private volatile LogIndex[] _skipped = [];
     private volatile bool _isDisputed;
@@ -37,7 +37,7 @@ internal sealed class ReplicaHashes(int version)
     /// <summary>The node's <c>raft.comparison-version</c>.</summary>
     public int Version => version;
 
-    /// <summary>Whether no replica can be trusted. Snapshots keep that, because a restart does not make the states equal.</summary>
+    /// <summary>Whether no replica can be trusted. Snapshots keep that, because a restart mends no state.</summary>
     public bool IsDisputed
     {
         get => _isDisputed;
@@ -86,9 +86,9 @@ internal sealed class ReplicaHashes(int version)
     }
 
     /// <summary>The whole state after an entry is hashed.</summary>
-    public void OnStateHashed(LogIndex index, ulong hash, bool isOfRows = false)
+    public void OnStateHashed(LogIndex index, ulong hash, bool isOfRows = false, ulong build = 0)
     {
-        lock (_lock) _state = (index, hash, isOfRows);
+        lock (_lock) _state = (index, hash, isOfRows, build);
     }
 
     /// <summary>Returns the hashes after an entry; null if it is not applied yet, or they are not remembered.</summary>
@@ -97,7 +97,7 @@ internal sealed class ReplicaHashes(int version)
         lock (_lock) return PointAt(index) is { } point ? FingerprintOf(point) : null;
     }
 
-    /// <summary>Notes that the replica reports at an entry, and returns its results since the entry of the report before.</summary>
+    /// <summary>Notes that the replica reports at an entry, and returns its results since its previous report.</summary>
     public RecentResults OnReported(LogIndex index)
     {
         lock (_lock)
@@ -144,7 +144,7 @@ internal sealed class ReplicaHashes(int version)
             (_newest, _newestSample) = (new Point(index, _results, _skips), LogIndex.Zero);
             _reported = (_newest, _newest);
             (_origin, _adopted) = (kept?.Origin ?? index, 0);
-            _state = kept is null ? default : (kept.StateIndex, kept.State, kept.IsOfRows);
+            _state = kept is null ? default : (kept.StateIndex, kept.State, kept.IsOfRows, kept.Build);
         }
     }
 
@@ -163,6 +163,7 @@ internal sealed class ReplicaHashes(int version)
         new(point.Index, version, _origin, point.Results + _adopted, point.Skips, _state.Index, _state.Hash)
         {
             IsOfRows = _state.IsOfRows,
+            Build = _state.Build,
         };
 
     private readonly record struct Point(LogIndex Index, ulong Results, ulong Skips);

@@ -124,10 +124,13 @@ internal static class SnapshotFormat
         Origin = hashes.Fingerprint.Origin.Value,
         Results = hashes.Fingerprint.Results,
         Skips = hashes.Fingerprint.Skips,
-        StateIndex = hashes.Fingerprint.WithoutRows().StateIndex.Value,
-        State = hashes.Fingerprint.WithoutRows().State,
+        StateIndex = hashes.Fingerprint.Plain().StateIndex.Value,
+        State = hashes.Fingerprint.Plain().State,
         RowsIndex = hashes.Fingerprint.Rows().Index,
         Rows = hashes.Fingerprint.Rows().Hash,
+        TypedIndex = hashes.Fingerprint.Typed().Index,
+        Typed = hashes.Fingerprint.Typed().Hash,
+        Build = hashes.Fingerprint.Build,
         Skipped = { hashes.Skipped.Select(index => index.Value) },
         IsDisputed = hashes.IsDisputed,
     };
@@ -135,7 +138,7 @@ internal static class SnapshotFormat
     private static HashesState FromProto(Hashes p) => new(
         new Fingerprint(
             new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
-            .WithRows(p.RowsIndex, p.Rows),
+            .WithRows(p.RowsIndex, p.Rows).WithTyped(p.TypedIndex, p.Typed, p.Build),
         [.. p.Skipped.Select(index => new LogIndex(index))],
         p.IsDisputed);
 

@@ -31,7 +31,7 @@ public sealed partial class RaftSettings
     public int ComparisonVersion { get; private init; }
 
     /// <summary>
-    /// Log time between two comparisons of the whole state of an <c>ICanonicalStateMachine</c>; zero turns them off. The same on
+    /// Log time between two comparisons of the whole state, if that is typed or canonical; zero turns them off. The same on
     /// all nodes.
     /// </summary>
     [Duration("raft.state-check-interval", CanBeOff = true)]

@@ -14,8 +14,18 @@ internal sealed record Fingerprint(
     /// <summary>Whether <see cref="State"/> is a sum over the state's rows, and not a hash of its snapshot.</summary>
     public bool IsOfRows { get; init; }
 
-    /// <summary>What earlier releases read of it. They would take a sum over rows for a hash that differs from theirs.</summary>
-    public Fingerprint WithoutRows() => IsOfRows ? this with { StateIndex = LogIndex.Zero, State = 0, IsOfRows = false } : this;
+    /// <summary>The build that has hashed a typed state, whose members may differ in another; otherwise 0.</summary>
+    public ulong Build { get; init; }
+
+    /// <summary>What all releases read of it. Earlier ones would compare hashes of rows, or of two builds, with others.</summary>
+    public Fingerprint Plain() =>
+        IsOfRows || Build != 0 ? this with { StateIndex = LogIndex.Zero, State = 0, IsOfRows = false, Build = 0 } : this;
+
+    /// <summary>The entry and the hash, if that is of a typed state; otherwise zeros.</summary>
+    public (long Index, ulong Hash) Typed() => Build != 0 ? (StateIndex.Value, State) : default;
+
+    public Fingerprint WithTyped(long index, ulong hash, ulong build) =>
+        build == 0 ? this : this with { StateIndex = new LogIndex(index), State = hash, Build = build };
 
     /// <summary>The entry and the sum, if the hash is one of rows; otherwise zeros.</summary>
     public (long Index, ulong Hash) Rows() => IsOfRows ? (StateIndex.Value, State) : default;

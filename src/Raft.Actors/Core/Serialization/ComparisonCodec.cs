@@ -25,10 +25,13 @@ internal static class ComparisonCodec
         Origin = m.Fingerprint.Origin.Value,
         Results = m.Fingerprint.Results,
         Skips = m.Fingerprint.Skips,
-        StateIndex = m.Fingerprint.WithoutRows().StateIndex.Value,
-        State = m.Fingerprint.WithoutRows().State,
+        StateIndex = m.Fingerprint.Plain().StateIndex.Value,
+        State = m.Fingerprint.Plain().State,
         RowsIndex = m.Fingerprint.Rows().Index,
         Rows = m.Fingerprint.Rows().Hash,
+        TypedIndex = m.Fingerprint.Typed().Index,
+        Typed = m.Fingerprint.Typed().Hash,
+        Build = m.Fingerprint.Build,
         HasAlarm = m.HasAlarm,
         RecentAfter = m.Recent.After.Value,
         Recent = m.Recent.Hash,
@@ -39,7 +42,7 @@ internal static class ComparisonCodec
         new NodeId(p.Node),
         new Fingerprint(
             new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
-            .WithRows(p.RowsIndex, p.Rows),
+            .WithRows(p.RowsIndex, p.Rows).WithTyped(p.TypedIndex, p.Typed, p.Build),
         p.HasAlarm)
     {
         Recent = new RecentResults(new LogIndex(p.RecentAfter), p.Recent),

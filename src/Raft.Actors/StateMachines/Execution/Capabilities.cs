@@ -37,6 +37,9 @@ internal sealed record Capabilities
     /// <summary>Captures the state to compare it with other replicas; returns null while they may rightly differ.</summary>
     public Func<IStateCapture?>? CaptureCanonical { get; init; }
 
+    /// <summary>Identifies the build, if only replicas of one build can compare that capture; otherwise 0.</summary>
+    public ulong Build { get; init; }
+
     /// <summary>Whether release 0.4 stores the same state in other bytes, so that its hash of the state differs.</summary>
     public Func<bool>? HasNewLayout { get; init; }
 
@@ -60,7 +63,8 @@ internal sealed record Capabilities
         var own = (machine as IHasCapabilities)?.Capabilities
             ?? new Capabilities { Commands = (machine as IHasCodec)?.Commands };
         if (machine is StoredStateMachine stored) own = own with { Stored = stored.State };
-        if (machine is ICanonicalStateMachine) own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine) };
+        if (machine is ICanonicalStateMachine)
+            own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine), Build = 0 };
         return own with { Sized = machine as ISizedStateMachine, Deciding = machine as IDecidingStateMachine };
     }
 }

@@ -62,7 +62,7 @@ internal sealed class StateChecks(
             return;
         }
 
-        guards.Hashes.OnStateHashed(check.Index, hash, check.IsOfRows != _isOfOtherKind);
+        guards.Hashes.OnStateHashed(check.Index, hash, check.IsOfRows != _isOfOtherKind, machine.Build);
         End();
     });
 

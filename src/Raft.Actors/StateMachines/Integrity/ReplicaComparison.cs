@@ -147,9 +147,9 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         else log.Error("{Headline} {Reason}", Verdicts.Headline, Dispute.Reason);
     }
 
-    /// <summary>A leader of an earlier release passes a report on without its hash of rows.</summary>
+    /// <summary>A leader of an earlier release passes a report on without its hash of rows or of a typed state.</summary>
     private bool IsOwn(Fingerprint reported) =>
-        hashes.At(reported.Index) is { } own && (reported == own || reported == own.WithoutRows());
+        hashes.At(reported.Index) is { } own && (reported == own || reported == own.Plain());
 
     /// <summary>
     /// After an upgrade, each hash of results begins at its node's snapshot. All continue the oldest one, but only when every

@@ -12,7 +12,7 @@ internal enum Aspect
     /// <summary>Their results, if the hashes have the same version and begin at the same index.</summary>
     Results,
 
-    /// <summary>Their whole states, if the hashes have the same version and are of the same index.</summary>
+    /// <summary>Their whole states, if the hashes have the same version and kind, and are of the same index.</summary>
     State,
 }
 
@@ -102,12 +102,12 @@ internal sealed class Verdicts
         && (!members.IsJoint || members.OutgoingIds.Intersect(party).Count() >= Majority.Of(members.OutgoingIds.Length));
 
     /// <summary>What two hashes must have in common to be comparable; null if there is no hash.</summary>
-    private static (int Version, LogIndex Index, bool IsOfRows)? BasisOf(Fingerprint hashes, Aspect aspect) => aspect switch
+    private static (int Version, LogIndex Index, (bool, ulong) Kind)? BasisOf(Fingerprint hashes, Aspect aspect) => aspect switch
     {
-        Aspect.Skips => (0, LogIndex.Zero, false),
+        Aspect.Skips => (0, LogIndex.Zero, default),
         _ when hashes.Version == 0 => null,
-        Aspect.Results => (hashes.Version, hashes.Origin, false),
-        _ => hashes.StateIndex == LogIndex.Zero ? null : (hashes.Version, hashes.StateIndex, hashes.IsOfRows),
+        Aspect.Results => (hashes.Version, hashes.Origin, default),
+        _ => hashes.StateIndex == LogIndex.Zero ? null : (hashes.Version, hashes.StateIndex, (hashes.IsOfRows, hashes.Build)),
     };
 
     private static ulong HashOf(Fingerprint hashes, Aspect aspect) =>

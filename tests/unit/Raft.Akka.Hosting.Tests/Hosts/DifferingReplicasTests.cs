@@ -7,7 +7,7 @@ using Raft.Actors.StateMachines;
 
 namespace Raft.Hosting.Tests.Hosts;
 
-/// <summary>The way out of a group whose <c>Apply</c> is not deterministic (docs/operate/state-machine.md).</summary>
+/// <summary>A service whose <c>Apply</c> is not deterministic (docs/operate/state-machine.md).</summary>
 [Trait(Lane.Name, Lane.CI)]
 public sealed class DifferingReplicasTests : IDisposable
 {
@@ -56,10 +56,26 @@ public sealed class DifferingReplicasTests : IDisposable
         Assert.Equal(acknowledged, await third.Get<IRaftClient<Voucher>>().ProposeAsync("keep"));
     }
 
-    private Task<Service[]> StartAllAsync(TempFolder root) => Task.WhenAll(Names.Select(name =>
+    [Fact]
+    public async Task States_that_differ_behind_equal_results_raise_the_alarm()
+    {
+        var nodes = await StartAllAsync(_former, "StateCheckInterval=1s");
+        await using Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2];
+
+        string? alarm = null;
+        await Eventually.TrueAsync(async () =>
+        {
+            await n1.Get<IRaftClient<Voucher>>().ProposeAsync("hide");
+            return (alarm = (await n1.Get<RaftGroup>().GetStatusAsync(TimeSpan.FromSeconds(5))).DivergenceAlarm) is not null;
+        });
+
+        Assert.StartsWith("Replicas have diverged. The states of n", alarm);
+    }
+
+    private Task<Service[]> StartAllAsync(TempFolder root, params string[] settings) => Task.WhenAll(Names.Select(name =>
     {
         var members = string.Join(',', Names.Select((member, i) => $"{member}=127.0.0.1:{_port + i}"));
-        var builder = Service.Builder(root, "Production", $"NodeId={name}", $"Members={members}");
+        var builder = Service.Builder(root, "Production", [$"NodeId={name}", $"Members={members}", .. settings]);
         builder.Services.AddSingleton(new Dice(name));
         return Service.StartAsync(builder.UseRaft(raft => raft.AddStateMachine<Voucher>("vouchers")).Build());
     }));
@@ -69,7 +85,11 @@ public sealed class DifferingReplicasTests : IDisposable
 
     public sealed class Voucher(Dice dice) : RaftStateMachine<string, string, string, int, string>("")
     {
-        protected override string Apply(CommandContext context, string command) => State = command == "draw" ? dice.Side : State;
+        protected override string Apply(CommandContext context, string command)
+        {
+            if (command != "keep") State = dice.Side;
+            return command == "hide" ? "done" : State;
+        }
 
         protected override string Query(int query) => State;
     }

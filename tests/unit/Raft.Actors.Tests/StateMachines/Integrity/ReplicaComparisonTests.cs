@@ -98,6 +98,30 @@ public sealed class ReplicaComparisonTests
     }
 
     [Theory]
+    [InlineData(7, true)]
+    [InlineData(8, false)]
+    public void Typed_states_are_compared_only_within_one_build(ulong build, bool isOutvoted)
+    {
+        Hashes.OnStateHashed(Nine, hash: 1, build: 7);
+        var other = Own with { State = 2, Build = build };
+
+        Judge(("n1", Own), ("n2", other), ("n3", other));
+
+        Assert.Equal((isOutvoted, isOutvoted), (Comparison.HasDiverged, Comparison.Alarm is not null));
+    }
+
+    [Fact]
+    public void Results_are_compared_under_a_leader_that_passes_no_hash_of_a_typed_state_on()
+    {
+        Hashes.OnStateHashed(Nine, hash: 1, build: 7);
+        var other = Own.Plain() with { Results = 1 };
+
+        Judge(("n1", Own.Plain()), ("n2", other), ("n3", other));
+
+        Assert.StartsWith("Replicas have diverged. The results of n1 and of the majority", Comparison.Alarm);
+    }
+
+    [Theory]
     [InlineData(1, null, true, false)]
     [InlineData(2, null, false, false)]
     [InlineData(2, 2, false, true)]
