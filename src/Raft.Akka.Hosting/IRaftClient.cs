@@ -38,14 +38,17 @@ public static class StateMachineCalls
     /// <param name="key">Identifies the command if the caller sends it again; null if it does not.</param>
     /// <param name="cancellationToken">Stops waiting, not the command.</param>
     /// <exception cref="RaftClientException">The type says whether the command was applied.</exception>
-    /// <exception cref="FormatException">The command was applied, but this build would misread its result.</exception>
+    /// <exception cref="FormatException">The command was applied, but its result would arrive altered.</exception>
     public static async Task<TResult> ProposeAsync<TCommand, TResult, TQuery, TAnswer>(
         this IRaftClient<RaftStateMachine<TCommand, TResult, TQuery, TAnswer>> client,
         TCommand command,
         IdempotencyKey? key = null,
         CancellationToken cancellationToken = default)
     {
-        var (group, bytes) = (client.Group, Write(client.Codec, command));
+        var group = client.Group;
+        var bytes = client.Codec is StateJson
+            ? WriteWithoutNulls(command)
+            : new RaftClient<TCommand, TResult, TQuery, TAnswer>(group, client.Codec).Write(command);
         var applied = await (key is { } once
             ? group.ProposeAsync(bytes, once, cancellationToken)
             : group.ProposeAsync(bytes, cancellationToken)).ConfigureAwait(false);
@@ -81,13 +84,13 @@ public static class StateMachineCalls
     /// A null that <c>Apply</c> does not expect would stop every node. Only the sender checks, because what is in the log must
     /// stay readable. A state machine with another codec has its own rules.
     /// </summary>
-    private static ReadOnlyMemory<byte> Write<TCommand>(IRaftCodec codec, TCommand command)
+    private static ReadOnlyMemory<byte> WriteWithoutNulls<TCommand>(TCommand command)
     {
         try
         {
-            return (codec is StateJson ? WithoutNulls : codec).Write(command);
+            return WithoutNulls.Write(command);
         }
-        catch (ActorDefinitionException e) when (codec is StateJson)
+        catch (ActorDefinitionException e)
         {
             throw new RequestRefusedException($"This {typeof(TCommand).Name} can't be sent: {e.Message}");
         }

@@ -43,18 +43,36 @@ internal sealed class DeterminismCheck
         }
 
         if (_withState is not null) ExamineFields(report);
+        ExamineQueries(report);
     }
+
+    /// <summary>A check at run time would cost each query as much as a snapshot.</summary>
+    private void ExamineQueries(Reporter report)
+    {
+        // Whatever a snapshot is written from is the state, but not the collection into which it is written.
+        var saved = _saving.OfType<IMemberReferenceOperation>().Where(use => !use.IsWritten()).Select(use => use.Member)
+            .Where(member => !member.IsGivenUp() && IsOwn(member)).Select(member => member.OriginalDefinition).ToArray();
+        bool IsState(ISymbol member) =>
+            (member.Name == "State" && member.ContainingType.Is(_withState)) || saved.Any(member.OriginalDefinition.Is);
+        var why = $"{_machine.Name}.Query runs on one replica, so it must not change the state; use a command, or change a copy";
+        foreach (var query in MethodsOf("Query"))
+            new QueryChangeCheck(_graph, IsState, where => report(InterfaceRules.Change, where, why)).Visit(query, carrier: null);
+    }
+
+    private bool IsOwn(ISymbol member) =>
+        _machine.AndBases().Any(type => type.OriginalDefinition.Is(member.ContainingType?.OriginalDefinition));
 
     /// <summary>A snapshot has only the state.</summary>
     private void ExamineFields(Reporter report)
     {
         var code = _changing.Union(Reach(CodeOf("Query"))).ToArray();
-        var flow = new ValueFlow(_graph, code);
+        var (flow, inCommands) = (new ValueFlow(_graph, code), new ValueFlow(_graph, _changing));
         foreach (var member in _machine.Fields().Select(field => field.Member()).Where(member => !member.IsGivenUp()))
         {
             bool IsUse(IOperation use) => CallGraph.UsedBy(use)?.OriginalDefinition.Is(member.OriginalDefinition) == true;
-            if (_changing.Any(use => IsUse(use) && use.IsWritten() && !IsConstructor(_graph.OwnerOf(use)))
-                && code.Any(use => IsUse(use) && Matters(flow, use)))
+            bool IsWrite(IOperation use) => IsUse(use) && use.IsWritten() && !IsConstructor(_graph.OwnerOf(use));
+            if ((_changing.Any(IsWrite) && code.Any(use => IsUse(use) && Matters(flow, use)))
+                || (code.Any(IsWrite) && _changing.Any(use => IsUse(use) && Matters(inCommands, use))))
                 report(ActorRules.Field, member.Locations[0], member.FullName());
         }
     }
@@ -65,12 +83,13 @@ internal sealed class DeterminismCheck
     private List<IOperation> Reach(IEnumerable<IOperation> code) =>
         _graph.Reach(code, follows: call => !Telemetry.Is(call), further: InitialValuesOf);
 
-    private IEnumerable<IOperation> CodeOf(params string[] methods) =>
+    private IEnumerable<IOperation> CodeOf(params string[] methods) => MethodsOf(methods).SelectMany(_graph.CodeOf);
+
+    private IEnumerable<IMethodSymbol> MethodsOf(params string[] methods) =>
         _machine.AndBases().SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>()
             .Where(method => methods.Contains(method.Name.Split('.').Last()) && !method.IsStatic
                 && (method.IsOverride || method.DeclaredAccessibility == Accessibility.Public
-                    || !method.ExplicitInterfaceImplementations.IsEmpty))
-            .SelectMany(_graph.CodeOf);
+                    || !method.ExplicitInterfaceImplementations.IsEmpty));
 
     private IEnumerable<IOperation> FirstState()
     {
@@ -94,8 +113,7 @@ internal sealed class DeterminismCheck
     {
         if (use is not (IFieldReferenceOperation or IPropertyReferenceOperation)) return [];
         var member = CallGraph.UsedBy(use)!.OriginalDefinition;
-        var isOwn = _machine.AndBases().Any(type => type.OriginalDefinition.Is(member.ContainingType));
-        var isOfProcess = member.IsStatic || isOwn || member is IFieldSymbol { IsReadOnly: true } && use.IsOnThis();
+        var isOfProcess = member.IsStatic || IsOwn(member) || member is IFieldSymbol { IsReadOnly: true } && use.IsOnThis();
         return !isOfProcess ? [] : member.ContainingType.Constructors.SelectMany(_graph.CodeOf)
             .Where(one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition))
             .SelectMany(one => one.DescendantsAndSelf()).Concat(_graph.CodeOf(member));

@@ -9,7 +9,7 @@ internal static class Operations
     private static readonly string[] Changes =
     [
         "Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Push", "Pop", "Enqueue", "Dequeue", "TryDequeue",
-        "UnionWith",
+        "UnionWith", "ExceptWith", "IntersectWith", "TryPop", "Sort", "Reverse",
     ];
 
     public static Location Where(this IOperation operation) => operation.Syntax.GetLocation();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
@@ -12,7 +13,10 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [Rules.Clock, Rules.Randomness, Rules.Outside, Rules.Asynchrony, Rules.Culture, Rules.Hashes, ActorRules.Field];
+    [
+        Rules.Clock, Rules.Randomness, Rules.Outside, Rules.Asynchrony, Rules.Culture, Rules.Hashes, ActorRules.Field,
+        InterfaceRules.Change,
+    ];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)

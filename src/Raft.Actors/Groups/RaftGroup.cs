@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Raft.Actors.Backups;
 using Raft.Actors.Clients;
@@ -45,6 +46,7 @@ public sealed class RaftGroup : IRaftGroup
     private volatile IActorRef? _delivery;
     private bool _ownsSupervisor;
     private Occupy? _start;
+    private StrongBox<IStateMachine>? _machine;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
         NodeScope scope, NodeTelemetry telemetry)
@@ -140,15 +142,17 @@ public sealed class RaftGroup : IRaftGroup
         var shared = system.GetOrAdd(_ => new SharedByNodes());
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
+        var newest = new StrongBox<IStateMachine>();
+        IStateMachine Create() => newest.Value = stateMachine();
         var start = new Occupy(
             settings.Attach(settings.Attached with { Host = Dns.GetHostName(), Archiving = NodeArchiving.Of(system) }),
-            own => ActorProps.Create(() => new RaftNode(own, peers, stateMachine, changes, random, telemetry, shared, stores)),
+            own => ActorProps.Create(() => new RaftNode(own, peers, Create, changes, random, telemetry, shared, stores)),
             new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
         vacant?.Tell(start, ActorRefs.NoSender);
         var node = vacant ?? system.ActorOf(
             RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry) { _ownsSupervisor = vacant is null };
-        group._start = start;
+        (group._start, group._machine) = (start, newest);
         if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
@@ -314,6 +318,13 @@ public sealed class RaftGroup : IRaftGroup
     /// <remarks>Without an answer, the other nodes elect a leader when their election timeouts expire.</remarks>
     internal Task TransferOnShutdownAsync() =>
         Node.TryAskAsync<object>(TransferOnShutdown.Instance, 2 * Settings.ElectionTimeoutMax);
+
+    /// <summary>Takes the snapshot that a typed state machine wants before its process ends.</summary>
+    /// <remarks>Without it, the node starts as after a crash.</remarks>
+    internal Task SnapshotOnShutdownAsync(TimeSpan timeout) =>
+        _machine?.Value is IHasCodec { Commands.WantsLastSnapshot: true } && Settings.SnapshotAfterBytes > 0
+            ? Node.TryAskAsync<object>(TakeSnapshot.Instance, timeout)
+            : Task.CompletedTask;
 
     /// <summary>Stops this process's node for good, because the group was dropped or has moved. Its journal remains.</summary>
     /// <exception cref="OperationCanceledException">An actor did not stop in time; call it again.</exception>

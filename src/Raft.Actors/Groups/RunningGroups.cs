@@ -8,11 +8,16 @@ namespace Raft.Actors.Groups;
 
 /// <summary>
 /// The groups that run in an ActorSystem, for what happens when it ends: leaders transfer their leadership in the first phase of
-/// a shutdown, while the nodes still reach each other. Akka.NET keeps each action for its end for good, so all groups share
-/// these. They also share one <see cref="ChangeSource"/>.
+/// a shutdown, while the nodes still reach each other, and typed state machines take a snapshot in the last one. Akka.NET keeps
+/// each action for its end for good, so all groups share these. They also share one <see cref="ChangeSource"/>.
 /// </summary>
 internal sealed class RunningGroups : IExtension
 {
+    private const string LastPhase = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
+
+    /// <summary>The share of that phase's timeout that the snapshots may use, so that the phase does not time out.</summary>
+    private const double Usable = 0.9;
+
     private readonly ConcurrentDictionary<GroupId, RaftGroup> _groups = new();
     private readonly Lazy<CoordinatedShutdown> _shutdown;
 
@@ -22,6 +27,7 @@ internal sealed class RunningGroups : IExtension
         {
             var shutdown = CoordinatedShutdown.Get(system);
             shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-transfer-leadership", TransferAllAsync);
+            shutdown.AddTask(LastPhase, "raft-snapshots", () => SnapshotAllAsync(shutdown.Timeout(LastPhase) * Usable));
             return shutdown;
         });
         system.ActorOf(ActorProps.Create(() => new ChangeSource(group => _groups.GetValueOrDefault(group))), ChangeSource.Name);
@@ -38,7 +44,7 @@ internal sealed class RunningGroups : IExtension
     public void Add(RaftGroup group)
     {
         _groups[group.Settings.Group] = group;
-        if (group.Settings.IsTransferAtShutdownOn) _ = _shutdown.Value;
+        _ = _shutdown.Value;
     }
 
     /// <summary>Removes a group that is about to stop.</summary>
@@ -48,6 +54,12 @@ internal sealed class RunningGroups : IExtension
     {
         var leaving = _groups.Values.Where(group => group.Settings.IsTransferAtShutdownOn);
         await Task.WhenAll(leaving.Select(group => group.TransferOnShutdownAsync())).ConfigureAwait(false);
+        return Done.Instance;
+    }
+
+    private async Task<Done> SnapshotAllAsync(TimeSpan timeout)
+    {
+        await Task.WhenAll(_groups.Values.Select(group => group.SnapshotOnShutdownAsync(timeout))).ConfigureAwait(false);
         return Done.Instance;
     }
 }

@@ -1,4 +1,6 @@
+using System.IO.Hashing;
 using System.IO.MemoryMappedFiles;
+using System.Runtime.InteropServices;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
@@ -11,11 +13,14 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 internal sealed class ApplyMarker : IDisposable
 {
-    // Offsets of the command being applied, of the one within which a process last ended, and of how many did.
+    // Offsets of the command being applied, of the one within which a process last ended, of how many did, and of the results
+    // with their checksum.
     private const int Applying = 0;
     private const int Suspected = 16;
     private const int Endings = 32;
-    private const int Bytes = 48;
+    private const int Applied = 48;
+    private const int Checksum = 80;
+    private const int Bytes = 88;
 
     private readonly string _path;
     private readonly MemoryMappedViewAccessor _view;
@@ -39,6 +44,23 @@ internal sealed class ApplyMarker : IDisposable
     /// <summary>The command within which the previous process ended, and how many in a row did; null if none.</summary>
     public (CommandId Command, int Times)? Interrupted { get; }
 
+    /// <summary>How far a typed state machine has got; null if that is not known.</summary>
+    public AppliedResults? Results
+    {
+        get
+        {
+            _view.Read(Applied, out AppliedResults results);
+            return _view.ReadUInt64(Checksum) == ChecksumOf(results) ? results : null;
+        }
+
+        set
+        {
+            var results = value.GetValueOrDefault();
+            _view.Write(Applied, ref results);
+            _view.Write(Checksum, value is null ? 0 : ChecksumOf(results));
+        }
+    }
+
     public void Enter(CommandId command) => Write(Applying, command);
 
     /// <summary>The state machine has returned from the command.</summary>
@@ -50,16 +72,20 @@ internal sealed class ApplyMarker : IDisposable
         if (_suspect != default && index >= _suspect.Index) Write(Suspected, _suspect = default);
     }
 
-    /// <summary>The process outlives the state machine. The file remains only to count the endings of a suspect.</summary>
+    /// <summary>The process outlives the state machine. The file remains only for its suspect and its results.</summary>
     public void Dispose()
     {
         if (_isDisposed) return;
         _isDisposed = true;
         _view.Write(Applying, 0L);
+        var isNeeded = _suspect != default || Results is not null;
         _view.Dispose();
         // A file that names no command does no harm.
-        if (_suspect == default) BestEffort.OnDisk(() => File.Delete(_path));
+        if (!isNeeded) BestEffort.OnDisk(() => File.Delete(_path));
     }
+
+    private static ulong ChecksumOf(AppliedResults results) =>
+        XxHash3.HashToUInt64(MemoryMarshal.AsBytes(new ReadOnlySpan<AppliedResults>(in results)));
 
     private static MemoryMappedViewAccessor Map(string path)
     {
@@ -80,3 +106,11 @@ internal sealed class ApplyMarker : IDisposable
         _view.Write(offset, command.Index.Value);
     }
 }
+
+/// <summary>The results of a replica up to an entry.</summary>
+/// <param name="Index">The entry.</param>
+/// <param name="Ticks">Its log time, which tells it from an entry of another log.</param>
+/// <param name="Basis">A hash of what two hashes must share to be compared: version, origin and skipped commands.</param>
+/// <param name="Hash">See <see cref="Fingerprint.Results"/>.</param>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct AppliedResults(LogIndex Index, long Ticks, ulong Basis, ulong Hash);

@@ -66,6 +66,9 @@ internal sealed class CallGuard
         if (times >= EndingsBeforeHalt) _fatal = command;
     }
 
+    /// <summary>Returns the check of the entries that this start applies again; null if there is no file for it.</summary>
+    public ReplayCheck? CheckReplay(ReplicaHashes hashes) => _marker is null ? null : new ReplayCheck(_marker, hashes);
+
     /// <summary>The state machine's actor has stopped.</summary>
     public void Stop()
     {

@@ -23,6 +23,14 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     private bool _hasUnchecked;
     private bool _hasMisread;
     private bool _wantsSnapshot;
+    private bool _hasCommands;
+    private volatile bool _wantsLastSnapshot;
+
+    /// <summary>
+    /// Whether a snapshot should precede an orderly stop, because the next build may give the commands since the last one another
+    /// meaning. Any thread may ask.
+    /// </summary>
+    public bool WantsLastSnapshot => _wantsLastSnapshot;
 
     /// <summary>Returns the content of a leader's first entry. Any thread may ask.</summary>
     /// <param name="maxBytes">The most bytes that an entry may have.</param>
@@ -53,6 +61,9 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
         (_wantsSnapshot, _hasUnchecked) = (_wantsSnapshot || (_hasUnchecked && !_hasMisread), false);
     }
 
+    /// <param name="isReplaying">Whether the results have yet to be compared with those before the start.</param>
+    public void OnBatchApplied(bool isReplaying) => _wantsLastSnapshot = _hasCommands && !_hasMisread && !isReplaying;
+
     /// <summary>Returns true once, if a snapshot should replace the entries that were not checked.</summary>
     public bool TakeSnapshotWish()
     {
@@ -68,6 +79,7 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     {
         Begin(record?.CheckedTerm ?? default, record?.CommandCodes ?? default);
         (_hasUnchecked, _hasMisread) = (record is null, false);
+        (_hasCommands, _wantsLastSnapshot) = (false, false);
         codec.SnapshotCodes = JsonCodes.Parse(record?.StateCodes ?? default);
     }
 
@@ -77,6 +89,7 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     /// <exception cref="FormatException">Its leader could read it, and this build can't.</exception>
     public bool TryRead<T>(CommandContext context, ReadOnlyMemory<byte> command, out T typed)
     {
+        _hasCommands = true;
         if (!_announced.IsEmpty && context.Term == _term)
         {
             typed = codec.Read<T>(command, ReadAs.Stored, _codes);

@@ -137,6 +137,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>If it has applied such a command all the same: what it has misread, as a sentence.</summary>
     internal string? Misreading { get; set; }
 
+    /// <summary>What replicas compare in place of the result, because earlier releases return that; null for nothing.</summary>
+    internal ReadOnlyMemory<byte>? Compared { get; set; }
+
     /// <summary>Whether replicas don't compare the result, because another program may give another one.</summary>
     internal bool MayDiffer { get; set; }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Actors.StateMachines;
@@ -8,6 +9,11 @@ namespace Raft.Actors.StateMachines;
 internal interface IJsonCodec : IRaftCodec
 {
     JsonTypeInfo ContractOf(Type type);
+
+    /// <summary>Returns the bytes of a value.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="loss">Why it would not be read as it is, as sentences; null if it would.</param>
+    ReadOnlyMemory<byte> WriteChecked<T>(T value, out string? loss);
 }
 
 /// <summary>What a value is read for.</summary>
@@ -30,6 +36,9 @@ internal enum ReadAs
 /// <param name="plain">The program's codec.</param>
 internal sealed class ExactCodec(IRaftCodec plain) : IRaftCodec
 {
+    /// <summary>Begins the text that stands for a result which JSON would alter. No JSON begins so.</summary>
+    private const char Lost = '!';
+
     private ImmutableHashSet<Type> _inSnapshots = [];
 
     public IRaftCodec Plain => plain;
@@ -52,6 +61,23 @@ internal sealed class ExactCodec(IRaftCodec plain) : IRaftCodec
         plain.Write(bytes, value);
     }
 
+    /// <summary>Whoever declares a value as <see cref="object"/> expects a <c>JsonElement</c> in its place.</summary>
+    /// <inheritdoc cref="IJsonCodec.WriteChecked" path="/param"/>
+    public ReadOnlyMemory<byte> WriteChecked<T>(T value, out string? loss)
+    {
+        loss = null;
+        return plain is IJsonCodec json && typeof(T) != typeof(object) ? json.WriteChecked(value, out loss) : plain.Write(value);
+    }
+
+    /// <summary>An exception would stop every replica, so a result that JSON would alter makes only its client throw.</summary>
+    public ReadOnlyMemory<byte> WriteResult<T>(CommandContext context, T result)
+    {
+        var written = WriteChecked(result, out var loss);
+        if (loss is null) return written;
+        context.Compared = written;
+        return Encoding.UTF8.GetBytes($"{Lost}The command was applied, but JSON would alter its result. {loss}");
+    }
+
     /// <inheritdoc/>
     public T Read<T>(ReadOnlySequence<byte> bytes)
     {
@@ -64,6 +90,8 @@ internal sealed class ExactCodec(IRaftCodec plain) : IRaftCodec
     /// <exception cref="FormatException">The value would be misread.</exception>
     public T Read<T>(ReadOnlyMemory<byte> bytes, ReadAs purpose, JsonCodes? writers = null)
     {
+        if (purpose == ReadAs.Extensible && plain is IJsonCodec && bytes.Span is [(byte)Lost, .. var why])
+            throw new FormatException(Encoding.UTF8.GetString(why));
         var value = plain.Read<T>(new ReadOnlySequence<byte>(bytes));
         Require(bytes, value, purpose, writers);
         return value;

@@ -61,6 +61,13 @@ public sealed class JsonRaftCodec : IRaftCodec, IJsonCodec
 
     JsonTypeInfo IJsonCodec.ContractOf(Type type) => ContractOf(type);
 
+    ReadOnlyMemory<byte> IJsonCodec.WriteChecked<T>(T value, out string? loss)
+    {
+        var (written, type) = (this.Write(value), TypeInfo<T>());
+        loss = type.Kind == JsonTypeInfoKind.None ? null : UnwrittenMembers.In(type, value);
+        return written;
+    }
+
     private JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)ContractOf(typeof(T));
 
     private JsonTypeInfo ContractOf(Type type) =>

@@ -80,12 +80,15 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer> : ISt
     {
         if (!_commands.TryRead(context, command, out TCommand typed)) return WriteUnreadable();
         context.CommandType = typed!.GetType();
-        return Exact.Plain.Write(Apply(context, typed));
+        return Exact.WriteResult(context, Apply(context, typed));
     }
 
     /// <inheritdoc/>
-    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) =>
-        Exact.Plain.Write(Query(Exact.Read<TQuery>(query, ReadAs.Request)));
+    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query)
+    {
+        var answer = Exact.WriteChecked(Query(Exact.Read<TQuery>(query, ReadAs.Request)), out var loss);
+        return loss is null ? answer : throw new FormatException(loss);
+    }
 
     internal virtual ReadOnlyMemory<byte> WriteUnreadable() => Exact.Plain.Write(Unreadable);
 }

@@ -3,29 +3,40 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
 
-/// <summary>Finds where a query changes the state. That fails at run time, so this reports only what is certain.</summary>
-internal sealed class QueryChangeCheck(CallGraph graph, IMethodSymbol query, Reporter report)
+/// <summary>Finds where a query of an actor or a state machine changes the state. It reports only what is certain.</summary>
+/// <param name="graph">The program.</param>
+/// <param name="isState">Whether a member of the query's class holds the state.</param>
+/// <param name="report">Gets the place of a change.</param>
+internal sealed class QueryChangeCheck(CallGraph graph, Func<ISymbol, bool> isState, Action<Location> report)
 {
+    /// <summary>The methods that return an element of a collection.</summary>
+    private static readonly string[] Elements =
+        ["First", "FirstOrDefault", "Last", "LastOrDefault", "Single", "SingleOrDefault", "GetValueOrDefault"];
+
     private readonly HashSet<ISymbol> _visited = new(SymbolEqualityComparer.Default);
 
     public static void Examine(CallGraph graph, INamedTypeSymbol actor, Reporter report)
     {
-        foreach (var query in actor.Handlers(isReadOnly: true)) new QueryChangeCheck(graph, query, report).Visit(query, null);
+        foreach (var query in actor.Handlers(isReadOnly: true))
+        {
+            var why =
+                $"{query.FullName()} is [ReadOnly], so it must not change the state; remove the attribute, or change a copy";
+            new QueryChangeCheck(graph, member => member.IsOfActor("State"), where => report(InterfaceRules.Change, where, why))
+                .Visit(query, carrier: null);
+        }
     }
 
     /// <param name="method">A method that the query runs.</param>
     /// <param name="carrier">Its parameter that is a part of the state, or the method itself for <c>this</c>.</param>
-    private void Visit(ISymbol method, ISymbol? carrier)
+    public void Visit(ISymbol method, ISymbol? carrier)
     {
         if (!_visited.Add(carrier ?? method)) return;
         foreach (var operation in graph.CodeOf(method).Where(one => !one.IsStored()))
         {
-            var isMember = operation is IMemberReferenceOperation;
+            // An assignment to an element is reported as a change of its collection.
+            var isMember = operation is IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } };
             if (((isMember && operation.IsAssigned()) || operation.IsChanged()) && IsInState(operation, carrier))
-                report(
-                    InterfaceRules.Change,
-                    operation.Where(),
-                    $"{query.FullName()} is [ReadOnly], so it must not change the state; remove the attribute, or change a copy");
+                report(operation.Where());
             Follow(operation, carrier);
         }
     }
@@ -53,10 +64,12 @@ internal sealed class QueryChangeCheck(CallGraph graph, IMethodSymbol query, Rep
     private bool IsInState(IOperation? value, ISymbol? carrier) => value switch
     {
         IConversionOperation { OperatorMethod: null } conversion => IsInState(conversion.Operand, carrier),
-        IMemberReferenceOperation { Member: var member } part => member.IsOfActor("State")
+        IMemberReferenceOperation { Member: var member } part => isState(member)
             || (!member.IsGivenUp() && !IsComputed(part) && IsInState(part.Instance, carrier)),
         IArrayElementReferenceOperation { Indices.Length: 1 } element =>
             element.Indices[0].Type?.Name != "Range" && IsInState(element.ArrayReference, carrier),
+        IInvocationOperation { TargetMethod: { IsExtensionMethod: true } method } call => Elements.Contains(method.Name)
+            && method.ContainingType.IsOfDotNet() && IsInState(call.Arguments[0].Value, carrier),
         IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => carrier is IMethodSymbol,
         IParameterReferenceOperation parameter => parameter.Parameter.Is(carrier) && !IsReassigned(parameter),
         ILocalReferenceOperation local => !IsReassigned(local) && IsObjectInState(SourceOf(local), carrier),
@@ -78,6 +91,15 @@ internal sealed class QueryChangeCheck(CallGraph graph, IMethodSymbol query, Rep
         {
             _ when local.Type?.IsReferenceType != true => null,
             { Parent: IForEachLoopOperation loop } => loop.Collection,
-            var declared => declared?.Initializer?.Value,
+            null => LookedUpIn(local),
+            var declared => declared.Initializer?.Value,
         };
+
+    /// <summary>The dictionary whose <c>TryGetValue</c> declares a variable.</summary>
+    private IOperation? LookedUpIn(ILocalReferenceOperation local) =>
+        graph.CodeOf(graph.OwnerOf(local)).OfType<ILocalReferenceOperation>()
+            .FirstOrDefault(one => one.IsDeclaration && one.Local.Is(local.Local))?.Parent?.Parent?.Parent
+            is IInvocationOperation { TargetMethod.Name: "TryGetValue" } call && call.TargetMethod.ContainingType.IsOfDotNet()
+            ? call.Instance
+            : null;
 }

@@ -10,6 +10,9 @@ public sealed class StateMachineAnalyzerTests
 {
     private const string Order = "class Order { public Guid Id { get; init; } = Guid.NewGuid(); }";
 
+    private const string Viewed = "class Order { public int Views; public void See() => Views++; } "
+        + "partial class Shop { public Dictionary<int, Order> ByKey { get; } = []; }";
+
     [Theory]
     [InlineData("State.Any = DateTime.UtcNow;", "RAFT001: DateTime.UtcNow")]
     [InlineData("return Environment.TickCount64;", "RAFT001: Environment.TickCount64")]
@@ -116,8 +119,52 @@ public sealed class StateMachineAnalyzerTests
             }
             """)).Select(error => error.Split(':')[0]).Order(StringComparer.Ordinal));
 
+    [Theory]
+    [InlineData("return ++State.Count;")]
+    [InlineData("State = new Shop();")]
+    [InlineData("State.Table[query] = 0;")]
+    [InlineData("State.Ids.Sort();")]
+    [InlineData("return Count();", "long Count() => State.Count++;")]
+    [InlineData("State.Order.See();")]
+    [InlineData("if (State.ByKey.TryGetValue(query, out var order)) order.Views++;")]
+    [InlineData("State.ByKey.GetValueOrDefault(query).See();")]
+    public async Task A_query_that_changes_the_state_is_an_error(string query, string members = "") => Assert.StartsWith(
+        "RAFT016: Orders.Query runs on one replica",
+        Assert.Single(await ErrorsAsync("", members, Viewed, query)),
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("var ids = State.Ids.ToList(); ids.Sort(); return State.Ids.AsEnumerable().Reverse().Count();")]
+    [InlineData("State.ByKey.Values.Select(one => new Order()).First().See();")]
+    [InlineData("return ++_asked;", "long _asked;")]
+    public async Task A_query_may_change_a_copy_or_count_itself(string query, string members = "") =>
+        Assert.Empty(await ErrorsAsync("", members, Viewed, query));
+
+    [Fact]
+    public async Task A_command_must_not_read_what_queries_count() => Assert.StartsWith(
+        "RAFT007: Orders._asked is not replicated",
+        Assert.Single(await ErrorsAsync("State.Count = _asked;", "long _asked;", query: "_asked++;")),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public async Task What_a_snapshot_is_written_from_is_the_state() => Assert.StartsWith(
+        "RAFT016: Order.Query",
+        Assert.Single(await ErrorsAsync("", "", """
+            class Order() : RaftStateMachine<int, int, int, int>(null)
+            {
+                int _number, _asked;
+                protected override int Unreadable => 0;
+                protected override int Apply(CommandContext context, int command) => 0;
+                protected override int Query(int query) => ++_number + ++_asked;
+                public override void TakeSnapshot(IBufferWriter<byte> to) => Codec.Write(to, _number);
+                public override void Restore(ReadOnlySequence<byte> snapshot) => _number = Codec.Read<int>(snapshot);
+            }
+            """)),
+        StringComparison.Ordinal);
+
     /// <summary>The base class stands in for that of Raft.Akka.Hosting, which brings a web server.</summary>
-    private static async Task<string[]> ErrorsAsync(string code, string members = "", string types = "class Order;")
+    private static async Task<string[]> ErrorsAsync(
+        string code, string members = "", string types = "class Order;", string query = "")
     {
         var library = Compile(
             "hosting",
@@ -151,7 +198,7 @@ public sealed class StateMachineAnalyzerTests
                 ILogger Log => null;
                 Histogram<double> Times => null;
                 protected override long Apply(CommandContext context, Buy command) { {{code}} return 0; }
-                protected override long Query(int query) => DateTime.UtcNow.Ticks;
+                protected override long Query(int query) { {{query}} return DateTime.UtcNow.Ticks; }
                 {{members}}
             }
 

@@ -20,12 +20,12 @@ public sealed class RaftClient<TCommand, TResult, TQuery, TAnswer>(IRaftClient c
 
     /// <inheritdoc cref="IRaftClient.ProposeAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
     public async Task<Applied<TResult>> ProposeAsync(TCommand command, CancellationToken cancellationToken = default) =>
-        Typed(await client.ProposeAsync(codec.Write(command), cancellationToken).ConfigureAwait(false));
+        Typed(await client.ProposeAsync(Write(command), cancellationToken).ConfigureAwait(false));
 
     /// <inheritdoc cref="IRaftClient.ProposeAsync(ReadOnlyMemory{byte}, IdempotencyKey, CancellationToken)"/>
     public async Task<Applied<TResult>> ProposeAsync(
         TCommand command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
-        Typed(await client.ProposeAsync(codec.Write(command), key, cancellationToken).ConfigureAwait(false));
+        Typed(await client.ProposeAsync(Write(command), key, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Appends a command with its key if it has one, such as the optional key of an HTTP request.</summary>
     /// <param name="command">The command.</param>
@@ -41,8 +41,15 @@ public sealed class RaftClient<TCommand, TResult, TQuery, TAnswer>(IRaftClient c
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default)
     {
-        var answered = await client.QueryAsync(codec.Write(query), consistency, cancellationToken).ConfigureAwait(false);
+        var answered = await client.QueryAsync(Write(query), consistency, cancellationToken).ConfigureAwait(false);
         return new Answered<TAnswer>(answered.AppliedIndex, Read<TAnswer>(answered.Answer));
+    }
+
+    /// <exception cref="RequestRefusedException">JSON would alter the request.</exception>
+    internal ReadOnlyMemory<byte> Write<T>(T request)
+    {
+        var written = _exact.WriteChecked(request, out var loss);
+        return loss is null ? written : throw new RequestRefusedException($"This {typeof(T).Name} can't be sent: {loss}");
     }
 
     private Applied<TResult> Typed(Applied<ReadOnlyMemory<byte>> applied) =>

@@ -41,6 +41,7 @@ internal sealed class StateMachineActor(
     private SnapshotWriting? _writing;
     private StateRestoring? _restoring;
     private StoreCommitter? _committer;
+    private ReplayCheck? _replay;
     private bool _isFull;
     private bool _isSnapshotAwaited;
     private TimeSpan? _writingSince;
@@ -83,6 +84,7 @@ internal sealed class StateMachineActor(
     protected override void PreStart()
     {
         guards.Calls.Start();
+        _replay = capabilities.Commands is null ? null : guards.Calls.CheckReplay(guards.Hashes);
         adapter?.OnStarted(Context, _state);
         _committer = stores is null ? null : new StoreCommitter(capabilities.Stored!, stores, Context)
         {
@@ -135,7 +137,7 @@ internal sealed class StateMachineActor(
                 $"A client waits for index {waiting.Current.Index}, which is not among those applied up to {_lastApplied}.");
         telemetry.Applied(apply.CommittedAt);
         guards.Hashes.OnApplied(_lastApplied);
-        if (apply.Entries is [.., var last]) _committer?.OnApplied(last.Point, capabilities.Sized?.StateBytes ?? 0);
+        if (apply.Entries is [.., var last]) OnBatchApplied(last);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
         Context.Parent.Tell(Progress());
@@ -146,6 +148,13 @@ internal sealed class StateMachineActor(
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);
         _waitsForEffects = null;
+    }
+
+    private void OnBatchApplied(LogEntry last)
+    {
+        _committer?.OnApplied(last.Point, capabilities.Sized?.StateBytes ?? 0);
+        _replay?.OnBatchApplied(last);
+        capabilities.Commands?.OnBatchApplied(isReplaying: _replay is { IsPending: true });
     }
 
     /// <summary>Requests a snapshot after a skip, so that a start without the setting does not apply the command.</summary>
@@ -170,6 +179,7 @@ internal sealed class StateMachineActor(
         capabilities.Commands?.OnEntry(entry);
         var reply = _state.Apply(entry);
         RequireStore();
+        _replay?.OnApplied(entry);
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
         adapter?.OnApplied(entry);

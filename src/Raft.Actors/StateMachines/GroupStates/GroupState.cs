@@ -175,7 +175,7 @@ internal sealed class GroupState
             return default;
         }
 
-        _guards.Hashes.AddResult(entry.Index, context.MayDiffer ? [] : result.Span);
+        _guards.Hashes.AddResult(entry.Index, context.MayDiffer ? [] : (context.Compared ?? result).Span);
         if (context.HasEffects) KeepEffects(context);
         return result;
     }

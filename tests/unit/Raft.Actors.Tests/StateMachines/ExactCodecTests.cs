@@ -90,6 +90,37 @@ public sealed class ExactCodecTests
     public void What_Apply_reads_out_of_a_command_is_read_as_in_earlier_releases() =>
         Assert.Equal(new Card("1"), Codec.Read<Card>(new ReadOnlySequence<byte>("""{"Number":"1","No":2}"""u8.ToArray())));
 
+    [Fact]
+    public void What_JSON_leaves_out_is_found_before_a_value_is_sent()
+    {
+        Assert.StartsWith("JSON leaves out the field ValueTuple.Item1", Loss(new[] { (1, 2) }), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "A Child would arrive as a Parent",
+            Loss(new Dictionary<int, Parent> { [1] = new(new Child()) }),
+            StringComparison.Ordinal);
+        Assert.Null(Loss(new Entry { Payment = new Card("1"), Parts = [new Entry(), null] }));
+    }
+
+    [Fact]
+    public void A_result_that_JSON_would_alter_fails_its_client_and_is_compared_as_in_earlier_releases()
+    {
+        var context = new CommandContext(new(1));
+
+        var result = Codec.WriteResult(context, (1, 2));
+
+        Assert.Equal("{}"u8, context.Compared!.Value.Span);
+        Assert.StartsWith(
+            "The command was applied, but JSON would alter its result. JSON leaves out",
+            Assert.Throws<FormatException>(() => Codec.Read<(int, int)>(result, ReadAs.Extensible)).Message,
+            StringComparison.Ordinal);
+    }
+
+    private static string? Loss<T>(T value)
+    {
+        Codec.WriteChecked(value, out var loss);
+        return loss;
+    }
+
     private static string? Refusal<T>(string json, ReadAs purpose = ReadAs.Stored, JsonCodes? writers = null) =>
         Record.Exception(() => Codec.Read<T>(Encoding.UTF8.GetBytes(json), purpose, writers)) is { } e
             ? Assert.IsType<FormatException>(e).Message
@@ -145,6 +176,10 @@ public sealed class ExactCodecTests
     internal sealed record Card(string Number) : Payment;
 
     internal sealed record Cash : Payment;
+
+    internal record Parent(Parent? Next);
+
+    internal sealed record Child() : Parent(Next: null);
 
     internal sealed record Consent(bool Shares = true);
 

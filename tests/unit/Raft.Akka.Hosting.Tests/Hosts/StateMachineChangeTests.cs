@@ -11,6 +11,9 @@ namespace Raft.Hosting.Tests.Hosts;
 
 public sealed class StateMachineChangeTests : IDisposable
 {
+    /// <summary>The next start replays the log, as after a crash.</summary>
+    private const string WithoutSnapshots = "SnapshotAfterBytes=0";
+
     private readonly TempFolder _root = new();
 
     public void Dispose() => _root.Dispose();
@@ -18,7 +21,7 @@ public sealed class StateMachineChangeTests : IDisposable
     [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_build_with_a_renamed_command_halts_and_a_mended_one_has_everything()
     {
-        await using (var first = await StartAsync<Ledger<Pay>>())
+        await using (var first = await StartAsync<Ledger<Pay>>(WithoutSnapshots))
         {
             var ledger = first.Get<IRaftClient<Ledger<Pay>>>();
             Assert.Equal(100, await ledger.ProposeAsync(new Pay(100)));
@@ -35,6 +38,31 @@ public sealed class StateMachineChangeTests : IDisposable
 
         await using var third = await StartAsync<Ledger<Mended>>();
         Assert.Equal(100, await third.Get<IRaftClient<Ledger<Mended>>>().QueryAsync(0));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_new_rule_applies_only_to_the_commands_after_an_orderly_stop()
+    {
+        await using (var first = await StartAsync<Ledger<Pay>>())
+            Assert.Equal(100, await first.Get<IRaftClient<Ledger<Pay>>>().ProposeAsync(new Pay(100)));
+
+        await using var second = await StartAsync<Ledger<Doubled>>();
+
+        Assert.Equal(102, await second.Get<IRaftClient<Ledger<Doubled>>>().ProposeAsync(new Doubled(1)));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_result_or_an_answer_that_JSON_would_alter_does_not_arrive()
+    {
+        await using var service = await StartAsync<Gate>();
+        var gate = service.Get<IRaftClient<Gate>>();
+
+        var result = await Assert.ThrowsAsync<FormatException>(() => gate.ProposeAsync(1));
+        var answer = await Assert.ThrowsAsync<RequestRefusedException>(() => gate.QueryAsync(1));
+
+        Assert.StartsWith("The command was applied, but", result.Message, StringComparison.Ordinal);
+        Assert.All([result.Message, answer.Message], why => Assert.Contains("Denied", why, StringComparison.Ordinal));
+        Assert.Equal(new Verdict(1), await gate.QueryAsync(0));
     }
 
     [Fact]
@@ -71,8 +99,8 @@ public sealed class StateMachineChangeTests : IDisposable
         return Encoding.UTF8.GetString(again.WrittenSpan);
     }
 
-    private Task<Service> StartAsync<TMachine>()
-        where TMachine : IStateMachine => Service.StartAsync(_root, raft => raft.AddStateMachine<TMachine>("ledger"));
+    private Task<Service> StartAsync<TMachine>(params string[] settings)
+        where TMachine : IStateMachine => Service.StartAsync(_root, raft => raft.AddStateMachine<TMachine>("ledger"), settings);
 
     public interface IPayment
     {
@@ -92,6 +120,22 @@ public sealed class StateMachineChangeTests : IDisposable
     public sealed record Mended([property: JsonPropertyName("Amount")] int Cents) : IPayment
     {
         public int Sum() => Cents;
+    }
+
+    public sealed record Doubled(int Amount) : IPayment
+    {
+        public int Sum() => 2 * Amount;
+    }
+
+    public record Verdict(int Count);
+
+    public sealed record Denied(int Count) : Verdict(Count);
+
+    public sealed class Gate : RaftStateMachine<int, int, Verdict, int, Verdict>
+    {
+        protected override Verdict Apply(CommandContext context, int command) => new Denied(State += command);
+
+        protected override Verdict Query(int query) => query == 0 ? new Verdict(State) : new Denied(State);
     }
 
     [FormerMember("Amount")]

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Fixtures;
@@ -143,7 +144,58 @@ public sealed class TypedCommandTests : RaftScenario
         Client.ExpectsAnswer(Client.Asks("{}", ReadConsistency.Stale), "100");
     }
 
+    [Fact]
+    public void A_build_whose_replay_gives_other_results_halts_and_the_former_one_has_everything()
+    {
+        using var folder = new MarkerFolder();
+        Leader(members: 1, settings: folder.Setting);
+        Client.ExpectsApplied(Client.Proposes(Hundred), "100");
+
+        Deploy(() => new Ledger<Doubled, long>());
+
+        Assert.Contains("up to entry 2 have given other results", HaltReason(), StringComparison.Ordinal);
+        Assert.Equal("100", SumAfterStart(() => new Ledger<Pay, long>(), folder.Setting));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Another_comparison_version_accepts_the_new_results(int version)
+    {
+        using var folder = new MarkerFolder();
+        Leader(members: 1, settings: folder.Setting);
+        Client.ExpectsApplied(Client.Proposes(Hundred), "100");
+        Deploy(() => new Ledger<Doubled, long>());
+        HaltReason();
+
+        Assert.Equal("200", SumAfterStart(_build, $"{folder.Setting}, raft.comparison-version = {version}"));
+    }
+
+    [Fact]
+    public void The_commands_in_a_snapshot_keep_their_meaning()
+    {
+        using var folder = new MarkerFolder();
+        Leader(members: 1, settings: folder.Setting);
+        Client.ExpectsApplied(Client.Proposes(Hundred), "100");
+        Snapshot();
+
+        Deploy(() => new Ledger<Doubled, long>());
+
+        Settle();
+        Client.ExpectsApplied(Client.Proposes(Hundred), "300");
+    }
+
     private protected override IStateMachine Wrap(TextMachine machine) => _build();
+
+    private string SumAfterStart(Func<IStateMachine> build, string settings)
+    {
+        _build = build;
+        Start(members: 1, settings);
+        Settle();
+        WinElection(members: 1);
+        Client.Asks("{}");
+        return TextMachine.Text(Client.Expects<QueryAnswered>().Result);
+    }
 
     private void Snapshot()
     {
@@ -172,6 +224,20 @@ public sealed class TypedCommandTests : RaftScenario
     private sealed record Renamed(int Cents, Kind Kind) : IPayment
     {
         public int Sum() => Cents;
+    }
+
+    private sealed record Doubled(int Amount, Kind Kind) : IPayment
+    {
+        public int Sum() => 2 * Amount;
+    }
+
+    private sealed class MarkerFolder : IDisposable
+    {
+        private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("raft-marker-");
+
+        public string Setting => $"raft.apply-marker-folder = {HoconText.Quoted(_folder.FullName)}";
+
+        public void Dispose() => _folder.Delete(recursive: true);
     }
 
     private static class Shifted
