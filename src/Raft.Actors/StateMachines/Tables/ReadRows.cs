@@ -22,6 +22,7 @@ internal sealed class ReadRows<TValue>(RowCache cache, byte table, RowFormat<TVa
         return key == _last.Key || (_rows.Count > 0 && _rows.TryGetValue(key, out value));
     }
 
+#pragma warning disable RAFT016 // A cache changes no answer.
     /// <summary>The store has returned a row that <see cref="TryGet"/> did not find.</summary>
     public void OnRead(string key, TValue? value)
     {
@@ -32,6 +33,7 @@ internal sealed class ReadRows<TValue>(RowCache cache, byte table, RowFormat<TVa
         _rows.Add(key, value);
         cache.OnAdded(this, key, bytes);
     }
+#pragma warning restore RAFT016
 
     public void OnChanged(string key, TValue? value)
     {

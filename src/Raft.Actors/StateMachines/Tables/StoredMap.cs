@@ -143,6 +143,7 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
         return _layers[^1];
     }
 
+#pragma warning disable RAFT016 // Where the rows begin is only remembered, and changes no answer.
     private IEnumerable<MergedRow<TValue>> Rows(KeyRange range)
     {
         if (_lowest is null) yield break;
@@ -160,4 +161,5 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
 
         if (findsLowest) _lowest = range.End;
     }
+#pragma warning restore RAFT016
 }

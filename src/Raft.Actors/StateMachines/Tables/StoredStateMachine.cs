@@ -54,6 +54,7 @@ public abstract class StoredStateMachine : ICapturingStateMachine, ISizedStateMa
             throw new FormatException($"The snapshot of the table ends within a row: {snapshot.Length} bytes are left.");
     }
 
+#pragma warning disable RAFT016 // The flag is what keeps a query from changing the rows.
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query)
     {
@@ -67,4 +68,5 @@ public abstract class StoredStateMachine : ICapturingStateMachine, ISizedStateMa
             Table.IsReadOnly = false;
         }
     }
+#pragma warning restore RAFT016
 }

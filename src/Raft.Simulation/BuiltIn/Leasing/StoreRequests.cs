@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
-using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;

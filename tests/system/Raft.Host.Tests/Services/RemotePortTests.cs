@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;

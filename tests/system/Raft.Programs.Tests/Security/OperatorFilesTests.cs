@@ -123,11 +123,11 @@ public sealed class OperatorFilesTests : IDisposable
     public void A_root_token_made_by_hand_is_named_as_ignored()
     {
         var folder = new CertificateFolder(_folder.Path);
-        Assert.Null(folder.RootTokenProblem());
+        Assert.Null(RootTokenFile.Problem(folder.RootToken));
 
         File.WriteAllText(folder.RootToken, "secret\n");
 
-        Assert.Contains("raft cert root-token", folder.RootTokenProblem(), StringComparison.Ordinal);
+        Assert.Contains("raft cert root-token", RootTokenFile.Problem(folder.RootToken), StringComparison.Ordinal);
     }
 
     private CredentialSource Open() => new(new CertificateFolder(_folder.Path), N1, issuesOwn: false);

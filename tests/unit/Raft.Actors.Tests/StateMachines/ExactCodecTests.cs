@@ -96,7 +96,7 @@ public sealed class ExactCodecTests
         Assert.StartsWith("JSON leaves out the field ValueTuple.Item1", Loss(new[] { (1, 2) }), StringComparison.Ordinal);
         Assert.StartsWith(
             "A Child would arrive as a Parent",
-            Loss(new Dictionary<int, Parent> { [1] = new(new Child()) }),
+            Loss(new Dictionary<int, Parent> { [1] = new([new Child()]) }),
             StringComparison.Ordinal);
         Assert.Null(Loss(new Entry { Payment = new Card("1"), Parts = [new Entry(), null] }));
     }
@@ -177,9 +177,9 @@ public sealed class ExactCodecTests
 
     internal sealed record Cash : Payment;
 
-    internal record Parent(Parent? Next);
+    internal record Parent(Parent[] Children);
 
-    internal sealed record Child() : Parent(Next: null);
+    internal sealed record Child() : Parent(Children: []);
 
     internal sealed record Consent(bool Shares = true);
 

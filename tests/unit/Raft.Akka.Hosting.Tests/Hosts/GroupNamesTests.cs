@@ -196,7 +196,7 @@ public sealed class GroupNamesTests : IDisposable
     private static async Task<bool> HasAsync(Service service, string group) =>
         (await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).GetAsync("a")).Value is not null;
 
-    private static Task IsReadyAsync(Service service) => Eventually.GetAsync(
+    private static Task<HealthReport> IsReadyAsync(Service service) => Eventually.GetAsync(
         () => service.Get<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("ready")),
         report => report.Status == HealthStatus.Healthy);
 

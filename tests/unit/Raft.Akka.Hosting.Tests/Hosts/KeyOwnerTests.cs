@@ -3,7 +3,6 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Clients;
-using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 

@@ -5,7 +5,6 @@ using System.Text.Json.Serialization;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors;
 
 namespace Raft.Hosting.Tests.Hosts;
 

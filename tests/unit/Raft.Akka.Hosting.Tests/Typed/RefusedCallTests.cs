@@ -14,10 +14,10 @@ public sealed class RefusedCallTests
     {
         Task Open();
 
-        Task Send(IWallet to, bool thenOpens, bool thenRefuses = false);
+        Task Send(IWallet target, bool thenOpens, bool thenRefuses = false);
 
         [Transaction]
-        Task SendTogether(IWallet to, bool thenOpens, bool thenRefuses = false);
+        Task SendTogether(IWallet target, bool thenOpens, bool thenRefuses = false);
 
         [OneWay]
         Task Receive(int amount);
@@ -116,15 +116,15 @@ public sealed class RefusedCallTests
     {
         public async Task Open() => State = State with { IsOpen = true };
 
-        public async Task Send(IWallet to, bool thenOpens, bool thenRefuses)
+        public async Task Send(IWallet target, bool thenOpens, bool thenRefuses)
         {
             State = State with { Balance = State.Balance - 40 };
-            await to.Receive(40);
-            if (thenOpens) await Task.WhenAll(to.Open(), to.Open());
+            await target.Receive(40);
+            if (thenOpens) await Task.WhenAll(target.Open(), target.Open());
             if (thenRefuses) throw new ActorRefusedException("Not today.");
         }
 
-        public Task SendTogether(IWallet to, bool thenOpens, bool thenRefuses) => Send(to, thenOpens, thenRefuses);
+        public Task SendTogether(IWallet target, bool thenOpens, bool thenRefuses) => Send(target, thenOpens, thenRefuses);
 
         public async Task Receive(int amount)
         {

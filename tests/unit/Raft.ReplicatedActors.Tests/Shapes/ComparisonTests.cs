@@ -194,9 +194,9 @@ public sealed class ComparisonTests
     public void A_member_that_moves_to_a_derived_type_holds_the_objects_of_the_other_types()
     {
         Assert.StartsWith("Pet.Breed has moved to Dog", Find<Lone.Pet, Moved.Pet>(new("pug")));
-        Assert.StartsWith("Cat.Breed has moved to Dog", Find<Shared.Pet, Moved.Pet>(new Shared.Cat("manx")));
-        Assert.Null(Find<Shared.Pet, Moved.Pet>(new Shared.Dog("pug")));
-        AssertSafe<Shared.Pet, Declared.Pet>();
+        Assert.StartsWith("Cat.Breed has moved to Dog", Find<Inherited.Pet, Moved.Pet>(new Inherited.Cat("manx")));
+        Assert.Null(Find<Inherited.Pet, Moved.Pet>(new Inherited.Dog("pug")));
+        AssertSafe<Inherited.Pet, Declared.Pet>();
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class ComparisonTests
     {
         Assert.Contains("upside down", Find<Stack<int>, int[]>(new([1, 2])));
         Assert.Contains("upside down", Find<Queue<int>, ImmutableStack<int>>(new([1, 2])));
-        Assert.Contains("upside down", Find<List<int>, Pile>([1, 2]));
+        Assert.Contains("upside down", Find<List<int>, PlateStack>([1, 2]));
         Assert.Null(Find<List<int>, Stack<int>>([1]));
         AssertSafe<Stack<int>, ImmutableStack<long>>();
         AssertSafe<List<int>, Queue<int>>();
@@ -314,14 +314,14 @@ public sealed class ComparisonTests
 
     public sealed record Square(int Side) : Figure;
 
-    public sealed class Pile : Stack<int>;
+    public sealed class PlateStack : Stack<int>;
 
     public static class Lone
     {
         public sealed record Pet(string Breed);
     }
 
-    public static class Shared
+    public static class Inherited
     {
         [JsonDerivedType(typeof(Cat), 1)]
         [JsonDerivedType(typeof(Dog), 2)]

@@ -5,7 +5,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Effects;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Placement;
 using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;

@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
-using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Tables;
 using Raft.Actors.Tests.Fixtures;
