@@ -89,8 +89,9 @@ internal sealed class RequestContract
             throw BadOption.Of("parameter", "The query is not valid UTF-8. Percent-encode its UTF-8 bytes.");
         foreach (var (name, values) in request.Query)
         {
-            // The dashboard names its selected group in every read, also of what the groups share.
-            if (_isRead && name == "group") continue;
+            // The dashboard names its selected group in every read, also of what the groups share. jQuery adds _ to
+            // get past caches.
+            if (_isRead && name is "group" or "_") continue;
             if (!_parameters.Contains(name, StringComparer.OrdinalIgnoreCase)) throw Unknown("parameter", name);
             if (!_isRead) RequireOneValue("parameter", name, values);
         }

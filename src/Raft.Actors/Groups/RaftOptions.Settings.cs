@@ -259,8 +259,8 @@ public sealed partial class RaftOptions
     public int? ComparisonVersion { get; set; }
 
     /// <summary>
-    /// Log time between two comparisons of the whole state, if that is typed or canonical; zero turns them off. The same on
-    /// all nodes. Default 600 s.
+    /// Log time between two comparisons of the whole state, if that is typed or canonical; zero turns them off. The same on all
+    /// nodes. Default 600 s.
     /// </summary>
     public TimeSpan? StateCheckInterval { get; set; }
 

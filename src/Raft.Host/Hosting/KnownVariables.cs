@@ -33,7 +33,7 @@ internal static class KnownVariables
     /// <summary>All known variables.</summary>
     public static IEnumerable<string> All => Named.Concat(RaftKeys.All.Keys.Select(RaftKeys.VariableOf));
 
-    /// <exception cref="BadVariableException">The process has a variable that was meant for it, and that nothing reads.</exception>
+    /// <exception cref="BadVariableException">The process has a variable that was meant for it, and is not read.</exception>
     public static void RefuseOthers()
     {
         var set = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Where(variable => variable.Value is not "");

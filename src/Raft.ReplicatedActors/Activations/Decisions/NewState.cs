@@ -48,7 +48,7 @@ internal static class NewState
     private static StateVersions Versions(ActorJob job) => job.Catalog.Shapes.StatesOf(job.Kind);
 
     /// <summary>
-    /// Whether a result has a value that another new state lacks, such as a random id. Its caller relies on that, so it is stored.
+    /// Whether a result has a value that another new state lacks, such as a random id. Its caller relies on it being stored.
     /// </summary>
     private static bool ShowsDrawnValue(ActorJob job, ReplicatedActor actor, ReadOnlySpan<byte> result)
     {

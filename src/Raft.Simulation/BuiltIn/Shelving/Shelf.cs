@@ -87,7 +87,7 @@ internal sealed class Shelf<TState> : ReplicatedActor<TState>
             case Chore.Remove when boxes.Count > 0: boxes.RemoveAt(at); break;
             case Chore.Change when boxes.Count > 0: boxes[at].Weight++; break;
             case Chore.Clear: boxes.Clear(); break;
-            case Chore.Delete: context.Delete(); break;
+            case Chore.Delete: context.Delete(); return;
             default: boxes.Add(box); break;
         }
 

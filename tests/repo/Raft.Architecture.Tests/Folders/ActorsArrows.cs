@@ -55,7 +55,7 @@ internal static class ActorsArrows
         ("Applying",
         [
             "Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime", "Integrity",
-            "Deciding", "Execution", "Stores", "Tables", "Log", "Membership", "State",
+            "Deciding", "Execution", "Stores", "Tables", "Log", "Membership", "Sessions", "State",
         ]),
         ("SignedLogs", OfHandlers),
         ("Transfers", OfHandlers),

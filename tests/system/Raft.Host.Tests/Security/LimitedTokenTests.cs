@@ -63,7 +63,7 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
     [InlineData("/shop/a", 403)]
     [InlineData("shop%252Fa", 403)]
     [InlineData("e%CC%81", 403)]
-    [InlineData("bank/pin?prefix=shop/&key=shop/a", 403)]
+    [InlineData("bank/pin?prefix=shop/&key=shop/a", 400)]
     [InlineData("shop/../bank/pin", 400)]
     [InlineData("shop/%2e%2E/bank/pin", 400)]
     public async Task A_key_counts_as_the_store_gets_it(string path, int status)
@@ -74,8 +74,7 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
                 _node.Node,
                 $"{method} /api/kv/{path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {_shop}\r\nContent-Length: 0\r\n"
                 + "Connection: close\r\n\r\n");
-            var hasUnknownOptions = method is "PUT" or "DELETE" && path.Contains('?', StringComparison.Ordinal);
-            Assert.StartsWith($"HTTP/1.1 {(hasUnknownOptions ? 400 : status)}", answer, StringComparison.Ordinal);
+            Assert.StartsWith($"HTTP/1.1 {status}", answer, StringComparison.Ordinal);
         }
 
         Assert.Equal("1234"u8.ToArray(), (await new KeyValueClient(_node.Node.Client).GetAsync("bank/pin")).Value?.ToArray());
@@ -86,14 +85,19 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
     [InlineData("prefix=shop%2Fa", 200)]
     [InlineData("", 403)]
     [InlineData("prefix=shop", 403)]
-    [InlineData("prefix=bank/&after=0", 403)]
-    [InlineData("key=bank/pin&after=0", 403)]
+    [InlineData("prefix=bank/", 403)]
     [InlineData("prefix=shop/&prefix=bank/", 400)]
     public async Task A_list_and_a_watch_need_a_prefix_of_the_token(string query, int status)
     {
         Assert.Equal(status, await _node.StatusAsync(_shop, $"GET /api/kv?{query}"));
         Assert.Equal(status, await _node.StatusAsync(_shop, $"GET /api/changes?{query}"));
     }
+
+    [Theory]
+    [InlineData("prefix=bank/&after=0")]
+    [InlineData("key=bank/pin&after=0")]
+    public async Task A_watch_of_earlier_changes_needs_a_prefix_of_the_token(string query) =>
+        Assert.Equal(403, await _node.StatusAsync(_shop, $"GET /api/changes?{query}"));
 
     [Fact]
     public async Task A_watch_has_only_the_changes_of_its_prefix()

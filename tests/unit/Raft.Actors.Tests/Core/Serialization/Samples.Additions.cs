@@ -21,12 +21,25 @@ internal static partial class Samples
         ];
     }
 
-    /// <summary>Puts a report with a dispute and the hash of a typed state after the earlier samples.</summary>
+    /// <summary>Puts reports with a dispute and the hash of a typed state before the earlier samples.</summary>
     private static object[] WithDispute(IReadOnlyList<object> earlier)
     {
-        var hashes = new Fingerprint(new LogIndex(298), Version: 2, new LogIndex(100), 3, 4, new LogIndex(200), 5) { Build = 6 };
-        var report = new ReplicaReport(N2, hashes, HasAlarm: true) { Recent = new(new LogIndex(290), 7), IsDisputed = true };
-        return [.. earlier, earlier.OfType<AppendAccepted>().First() with { Report = report }];
+        T First<T>() => earlier.OfType<T>().First();
+        var (append, former) = (First<AppendEntries>(), First<AppendAccepted>().Report!);
+        var report = former with
+        {
+            Fingerprint = former.Fingerprint with { Build = 6 },
+            Recent = new(new LogIndex(290), 7),
+            IsDisputed = true,
+        };
+        var comparison = append.Comparison! with { Reports = [report] };
+        return
+        [
+            append with { Comparison = comparison },
+            First<EntriesLent>() with { Append = First<EntriesLent>().Append with { Comparison = comparison } },
+            First<AppendAccepted>() with { Report = report },
+            .. earlier,
+        ];
     }
 
     /// <summary>Puts the samples of lending a state, and of naming a recovery's successor, before the earlier ones.</summary>
