@@ -62,8 +62,8 @@ public static class RaftEndpointExtensions
         var api = group.MapGroup(DashboardPage.StandardApi);
         var routes = new RaftRoutes
         {
-            Group = () => Find<IRaftGroup>(services, NameOf(services, options)),
-            Store = options.IsKeyValueStore ? () => new(Find<IRaftClient>(services, NameOf(services, options))) : null,
+            Group = () => Find<IRaftGroup>(services, options),
+            Store = options.IsKeyValueStore ? () => new(Find<IRaftClient>(services, options)) : null,
             Groups = known?.IsService(typeof(RaftGroups)) == true ? services.GetRequiredService<RaftGroups> : null,
             Actors = options.Actors is { } actors ? () => services.GetRequiredKeyedService<ActorInspector>(actors) : null,
             AllGroups = options.AllGroups,
@@ -140,7 +140,7 @@ public static class RaftEndpointExtensions
         {
             try
             {
-                return Find<IRaftClient>(services, NameOf(services, options));
+                return Find<IRaftClient>(services, options);
             }
             catch (InvalidOperationException e)
             {
@@ -160,7 +160,11 @@ public static class RaftEndpointExtensions
         ? services.GetRequiredService<RaftGroups>().Names.MinBy(name => name == RaftGroups.SystemGroup)
         : null);
 
-    private static T Find<T>(IServiceProvider services, string? name)
+    private static T Find<T>(IServiceProvider services, RaftEndpointOptions options)
         where T : notnull =>
-        name is null ? services.GetRequiredService<T>() : services.GetRequiredKeyedService<T>(name);
+        NameOf(services, options) is { } name ? services.GetRequiredKeyedService<T>(name)
+        : services.GetService<RaftGroups>()?.Defaults.ToArray() is { Length: > 1 } several
+            ? throw GroupChoice.NoSuchGroup(
+                $"The service has the groups {string.Join(", ", several)}. Set Group or AllGroups in the options of MapRaft.")
+            : services.GetRequiredService<T>();
 }

@@ -23,24 +23,23 @@ internal static class ForgottenData
         if (!Directory.Exists(data) || Directory.Exists(own)) return;
         if (HasJournal(data))
             throw new RaftConfigurationException($"{data} has a journal, but Raft:Data must have a folder for each node. "
-                + $"Move its files to {own}, and keep the node's id.");
-        if (isSole && Directory.EnumerateDirectories(data).Order().FirstOrDefault(HasJournal) is { } other)
-            throw new RaftConfigurationException(
-                $"{data} has the journal of {Path.GetFileName(other)}, and none of {node}. Set Raft:NodeId to "
-                + $"{Path.GetFileName(other)}; {ToBeginEmpty}");
-    }
+                + (Path.GetFileName(Path.TrimEndingDirectorySeparator(data)) == node
+                    ? $"Set it to {Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(data))}."
+                    : $"Move its files to {own}, and keep the node's id."));
 
-    /// <summary>A sole node grows into a cluster only under its own name. Members with other names would begin empty.</summary>
-    /// <exception cref="RaftConfigurationException">The only journal is that of a sole node, which the members lack.</exception>
-    public static void RequireFirstNode(ServiceSettings settings)
-    {
-        const string First = ServiceSettings.FirstNode;
-        if (settings.Members.Count > 1 && settings.Members.All(member => member.Id.Value != First)
-            && Directory.Exists(settings.Data)
-            && Directory.EnumerateDirectories(settings.Data).Where(SqliteServiceJournals.AreIn).Select(Path.GetFileName)
-                .ToArray() is [First])
+        var folders = Directory.EnumerateDirectories(data).Order(StringComparer.Ordinal).ToArray();
+        string[] stored = [.. folders.Where(HasJournal).Select(folder => Path.GetFileName(folder))];
+        if (stored is [] && folders.FirstOrDefault(folder => HasJournal(Path.Combine(folder, node))) is { } deeper)
+            throw new RaftConfigurationException($"{deeper} has the journal of {node}. Set Raft:Data to it; {ToBeginEmpty}");
+        if (stored is not [var other, ..]) return;
+        if (isSole)
             throw new RaftConfigurationException(
-                $"{settings.Data} has the journal of {First}, which Raft:Members does not name. To keep its data, call one "
-                + $"member {First}; {ToBeginEmpty}");
+                $"{data} has the journal of {other}, and none of {node}. Set Raft:NodeId to {other}; {ToBeginEmpty}");
+
+        // A service grows or moves only under the names that it has. Members with other names would all begin empty.
+        if (settings.Members.Count > 0 && !settings.Members.Any(member => stored.Contains(member.Id.Value)))
+            throw new RaftConfigurationException(
+                $"{data} has the journal of {other}, which Raft:Members does not name. To keep its data, call one member "
+                + $"{other}; {ToBeginEmpty}");
     }
 }

@@ -101,7 +101,6 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
                 + "To keep the folder's data, remove that setting, or move the data with a backup and a restore.");
         if (hasOwn) return;
         if (node is not null) ForgottenData.CheckFolder(settings, node, settings.IsSoleIn(given));
-        if (node is not null) ForgottenData.RequireFirstNode(settings);
         if (settings.Postgres is { } database) akka.WithPostgresJournal(database, journal => journal.Folder = folder);
         else if (folder is null) akka.WithSqliteJournalOfReplica(settings.Data);
         else akka.WithSqliteJournal(folder);

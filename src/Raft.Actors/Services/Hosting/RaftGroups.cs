@@ -172,6 +172,9 @@ public sealed class RaftGroups : IExtension
     /// <summary>This process's node id, in the first group.</summary>
     internal NodeId Self => FirstReplica.Settings.NodeId;
 
+    /// <inheritdoc cref="IGroupSource.Defaults"/>
+    internal IEnumerable<string> Defaults => _groups.Defaults;
+
     private RaftGroup FirstReplica => _groups.All.First().Group!;
 
     /// <summary>Returns whether the program names a group that the service does not have, as far as this process knows.</summary>

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.AspNetCore;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Hosting.Tests.Typed;
 
 namespace Raft.Hosting.Tests.Hosts;
@@ -97,6 +98,19 @@ public sealed class AccessTests : IDisposable
 
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(service, token: null));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(service, Token));
+    }
+
+    [Fact]
+    public async Task An_API_that_names_none_of_several_groups_says_which_option_does()
+    {
+        var app = Service.Builder(_root, "Production", "Api:Path=off")
+            .UseRaft(raft => raft.AddStateMachine<KeyValueStore>("a").AddStateMachine<KeyValueStore>("b")).Build();
+        app.MapRaft(configure: options => options.RequireTokens = false);
+        await using var service = await Service.StartAsync(app);
+
+        using var answer = await service.Http.GetAsync("/raft/api/status");
+
+        Assert.Contains("Set Group or AllGroups", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -71,14 +71,17 @@ public sealed class DeployTests : IDisposable
     [InlineData("JournalCluster=shpo", "To keep its data, set Raft:JournalCluster to shop;", "JournalCluster=shop")]
     [InlineData("JournalCluster=shop", "To keep its data, remove Raft:JournalCluster;")]
     [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]
-    [InlineData("Data=ROOT/data/n1", "has a journal, but Raft:Data must have a folder for each node.")]
+    [InlineData("NodeId=web", "has the journal of n1, which Raft:Members does not name.", "Placement=false", "web=127.0.0.1:1")]
+    [InlineData("Data=ROOT/data/n1", "has a journal, but Raft:Data must have a folder for each node. Set it to ")]
+    [InlineData("Data=ROOT", "data has the journal of n1. Set Raft:Data to it;")]
     public async Task A_setting_with_which_the_node_would_overlook_its_data_is_refused(
-        string setting, string why, string common = "Placement=false")
+        string setting, string why, string common = "Placement=false", string? members = null)
     {
         await using (var first = await StartAsync<First>(common)) await first.Actors.Get<IFirst>("a").Pay(1);
+        string[] settings = [common, setting.Replace("ROOT", _root.Path, StringComparison.Ordinal)];
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
-            () => StartAsync<First>(common, setting.Replace("ROOT", _root.Path, StringComparison.Ordinal)));
+            () => StartAsync<First>(members is null ? settings : [.. settings, $"Members={members}"]));
 
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         await using var again = await StartAsync<First>(common);

@@ -21,6 +21,9 @@ namespace Raft.Host.Tests.Services.Placement;
 /// <summary>Up to six processes of a service whose tills are placed, in this process. n1 to n3 are its first members.</summary>
 internal sealed class Fleet : IAsyncDisposable
 {
+    /// <summary>Gets the reasons of the health checks.</summary>
+    public const string Token = "the-token-of-the-fleet-operators";
+
     private const string Settings = """
         akka { loglevel = OFF, stdout-loglevel = OFF, remote.flush-wait-on-shutdown = 10ms }
         raft { bootstrap-delay = 0s, balance-interval = 0s, client.request-timeout = 60s }
@@ -170,6 +173,7 @@ internal sealed class Fleet : IAsyncDisposable
         var app = builder.Build();
         app.MapOpenRaft("/raft", options =>
             (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, Name));
+        app.MapRaft("/guarded", options => (options.AllGroups, options.Token, options.Dashboard) = (true, Token, false));
         app.MapRaftHealthChecks();
         Map(app);
         return app;

@@ -102,6 +102,7 @@ public sealed class PartialOutageTests
     private static async Task<string> WhenReadyAsync(Fleet fleet, int process)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        http.DefaultRequestHeaders.Authorization = new("Bearer", Fleet.Token);
         async Task<(HttpStatusCode Status, string Body)> AskAsync()
         {
             using var answer = await http.GetAsync($"{fleet.UrlOf(process)}/health/ready");

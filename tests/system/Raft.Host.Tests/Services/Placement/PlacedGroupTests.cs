@@ -95,7 +95,7 @@ public sealed class PlacedGroupTests
         await using var fleet = new Fleet { Options = (_, raft) => raft.Replicas = 1, Group = (Mail, () => new Mailer()) };
         fleet.Tills = tills => tills.MaxGroups = 2;
         await fleet.StartAsync(1, 2, 3);
-        await fleet.SettlesAsync(status => status.Groups.Count == 4);
+        await fleet.SettlesAsync(status => status.Groups.Count == 3);
         for (var number = 1; number <= 3; number++)
             await Eventually.TrueAsync(() => fleet[number].Cataloged!.Entries.Any(one => one is { Name: Mail, Created: > 0 }));
         await fleet.StopAsync();
@@ -122,7 +122,7 @@ public sealed class PlacedGroupTests
         }
 
         await fleet.StartAsync(1, 2, 3);
-        await fleet.SettlesAsync(status => status.Groups.Count == 2);
+        await fleet.SettlesAsync(status => status.Groups.Count == 1);
         fleet.Name = "tils";
         await fleet.StartAsync(4);
         await fleet.SettlesAsync(status => status.Processes.Count == 4);
