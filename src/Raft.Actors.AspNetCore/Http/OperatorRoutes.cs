@@ -48,7 +48,7 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
     private async Task<IResult> DoctorAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var ofGroups = group.AllOf(request) is { } groups
-            ? ServiceDiagnosis.RunAsync(groups.All, cancellationToken)
+            ? ServiceDiagnosis.RunAsync(groups.All, groups.LeftOut, cancellationToken)
             : DiagnoseAsync(group.Of(request), cancellationToken);
         var ofActors = inspector is null
             ? []

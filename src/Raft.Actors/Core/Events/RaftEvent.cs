@@ -42,7 +42,11 @@ internal sealed record ClusterFormed(ClusterId Cluster, GroupId Group, NodeId No
 /// <param name="Self">The node that writes this journal, with the journal's random number.</param>
 /// <param name="IsSuccessor">Whether the node lost an earlier journal; if so, it takes no part in bootstrapping a
 /// cluster.</param>
-internal sealed record JournalBegun(GroupId Group, Incarnation Self, bool IsSuccessor = false) : RaftEvent;
+internal sealed record JournalBegun(GroupId Group, Incarnation Self, bool IsSuccessor = false) : RaftEvent
+{
+    /// <summary>Whether a restore has written it in place of a group that its backup lacks. No node starts on it.</summary>
+    public bool IsLeftOut { get; init; }
+}
 
 /// <summary>
 /// The node is a member of a cluster, but its journal lacks data that the node had acknowledged. From here on the node is a new

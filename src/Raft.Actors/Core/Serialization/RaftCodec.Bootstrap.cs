@@ -55,10 +55,10 @@ internal static partial class RaftCodec
         };
 
     private static JournalBegunEvent ToProto(JournalBegun e) =>
-        new() { Group = e.Group.Value, Self = ToProto(e.Self), IsSuccessor = e.IsSuccessor };
+        new() { Group = e.Group.Value, Self = ToProto(e.Self), IsSuccessor = e.IsSuccessor, IsLeftOut = e.IsLeftOut };
 
     private static JournalBegun FromProto(JournalBegunEvent p) =>
-        new(new GroupId(p.Group), Incarnation(p.Self), p.IsSuccessor);
+        new(new GroupId(p.Group), Incarnation(p.Self), p.IsSuccessor) { IsLeftOut = p.IsLeftOut };
 
     private static BootstrapPromisedEvent ToProto(BootstrapPromised e) => new() { Plan = ToProto(e.Plan) };
 

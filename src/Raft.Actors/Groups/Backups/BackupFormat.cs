@@ -10,13 +10,15 @@ namespace Raft.Actors.Backups;
 /// <summary>
 /// The format of a backup: eight letters, the length of the header in four bytes, little-endian, the header, and what it
 /// describes. In that of one group, the header is a <see cref="SnapshotBytes"/> without bytes, with the length and the hash of
-/// the snapshot that follows. In that of a service, it is a CRC-32 and a line for each group, whose backups follow.
+/// the snapshot that follows. In that of a service, it is a CRC-32 and a line for each group, whose backups follow. The
+/// first line ends with the stored groups that were left out.
 /// </summary>
 internal static class BackupFormat
 {
     private const int MaxHeaderBytes = 64 * 1024;
     private const int MaxListBytes = 16 * 1024 * 1024;
     private const string HeaderManifest = "SB";
+    private const string LeftOutWord = "left-out=";
     private const string Unreadable = "The backup is damaged: its header can't be read.";
 
     private static readonly byte[] OfGroup = "raftsnap"u8.ToArray();
@@ -27,9 +29,11 @@ internal static class BackupFormat
         Frame(OfGroup, RaftCodec.ToProto(snapshot with { Bytes = default }).ToByteArray());
 
     /// <summary>Returns the bytes before the backups of these groups.</summary>
-    public static ReadOnlyMemory<byte> Begin(IEnumerable<GroupJournal> groups)
+    public static ReadOnlyMemory<byte> Begin(IEnumerable<GroupJournal> groups, IReadOnlyList<GroupId> leftOut)
     {
-        var list = Encoding.UTF8.GetBytes(string.Join('\n', groups.Select(group => $"{group.Group} {group.JournalCluster}")));
+        string[] lines = [.. groups.Select(group => $"{group.Group} {group.JournalCluster}")];
+        lines[0] += string.Concat(leftOut.Select(group => $" {LeftOutWord}{group}"));
+        var list = Encoding.UTF8.GetBytes(string.Join('\n', lines));
         return Frame(OfService, [.. Crc32.Hash(list), .. list]);
     }
 
@@ -61,13 +65,20 @@ internal static class BackupFormat
 
     /// <summary>Reads the groups of a service. Their backups follow.</summary>
     /// <exception cref="InvalidDataException">The stream is not a backup of a service.</exception>
-    public static async Task<IReadOnlyList<GroupJournal>> ReadGroupsAsync(Stream backup, CancellationToken cancellationToken)
+    public static async Task<(GroupJournal[] Groups, GroupId[] LeftOut)> ReadGroupsAsync(
+        Stream backup, CancellationToken cancellationToken)
     {
         var header = await ReadFrameAsync(backup, OfService, MaxListBytes, cancellationToken).ConfigureAwait(false);
         if (header.Length < sizeof(uint) || !header.AsSpan().StartsWith(Crc32.Hash(header.AsSpan(sizeof(uint)))))
             throw new InvalidDataException(Unreadable);
-        GroupJournal[] groups = [.. Encoding.UTF8.GetString(header.AsSpan(sizeof(uint))).Split('\n').Select(GroupOf)];
-        return groups.DistinctBy(g => g.Group).Count() == groups.Length ? groups : throw new InvalidDataException(Unreadable);
+        var lines = Encoding.UTF8.GetString(header.AsSpan(sizeof(uint))).Split('\n');
+        GroupJournal[] groups = [.. lines.Select(GroupOf)];
+        string[] leftOut = [.. lines[0].Split(' ').Where(word => word.StartsWith(LeftOutWord, StringComparison.Ordinal))
+            .Select(word => word[LeftOutWord.Length..])];
+        string[] all = [.. groups.Select(group => group.Group.Value), .. leftOut];
+        return all.Distinct().Count(name => NameRule.IsValid(name)) == all.Length
+            ? (groups, [.. leftOut.Select(name => new GroupId(name))])
+            : throw new InvalidDataException(Unreadable);
     }
 
     /// <summary>A later version may add words to a line.</summary>

@@ -56,6 +56,16 @@ internal static class JournalUses
         return isUnused ? restored?.Formed.Cluster : null;
     }
 
+    /// <summary>Returns whether a journal has the mark of <see cref="LeftOutGroups"/> for a node.</summary>
+    /// <returns>False if it can't be read, which its node reports.</returns>
+    public static async Task<bool> IsLeftOutAsync(ActorSystem system, string persistenceId, NodeId node)
+    {
+        JournalBegun? begun = null;
+        await ProbeAsync(system, persistenceId, 1, (first, _) => begun = first as JournalBegun)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return begun is { IsLeftOut: true } && begun.Self.Node == node;
+    }
+
     /// <summary>Returns what a journal has with one more event.</summary>
     public static JournalUse After(this JournalUse use, object next) => (use, next) switch
     {

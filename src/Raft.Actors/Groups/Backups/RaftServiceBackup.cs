@@ -13,10 +13,21 @@ public sealed class RaftServiceBackup
     private readonly Func<CancellationToken, Task> _pause;
 
     /// <param name="groups">The backups of the groups.</param>
+    /// <param name="leftOut">The stored groups that are not among them.</param>
     /// <param name="pause">Waits for a part of the time for which a node keeps a snapshot that nobody reads.</param>
     internal RaftServiceBackup(
-        IReadOnlyList<(GroupJournal Journal, RaftBackup Backup)> groups, Func<CancellationToken, Task> pause) =>
-        (_groups, _header, _pause) = (groups, BackupFormat.Begin(groups.Select(group => group.Journal)), pause);
+        IReadOnlyList<(GroupJournal Journal, RaftBackup Backup)> groups, IReadOnlyList<GroupId> leftOut,
+        Func<CancellationToken, Task> pause)
+    {
+        (_groups, LeftOut, _pause) = (groups, leftOut, pause);
+        _header = BackupFormat.Begin(groups.Select(group => group.Journal), leftOut);
+    }
+
+    /// <summary>
+    /// The stored groups that the backup lacks, because the program does not name them. After a restore, a program that names one
+    /// does not start until the group is dropped.
+    /// </summary>
+    public IReadOnlyList<GroupId> LeftOut { get; }
 
     /// <summary>The groups in the backup.</summary>
     public IReadOnlyList<GroupId> Groups => [.. _groups.Select(group => group.Journal.Group)];
@@ -74,7 +85,9 @@ public sealed class RaftServiceBackup
         Stream backup, GroupJournal? only, INodeKeys? keys, CancellationToken cancellationToken)
     {
         var verified = new List<VerifiedGroup>();
-        var groups = only is null ? await BackupFormat.ReadGroupsAsync(backup, cancellationToken).ConfigureAwait(false) : [only];
+        var (groups, leftOut) = only is null
+            ? await BackupFormat.ReadGroupsAsync(backup, cancellationToken).ConfigureAwait(false)
+            : ([only], []);
         foreach (var journal in groups)
         {
             try
@@ -83,7 +96,7 @@ public sealed class RaftServiceBackup
                 if (header.Signature?.Head.Group is { } signed && signed != journal.Group)
                     throw new InvalidDataException($"The backup was signed for group {signed}.");
                 var named = only is null ? journal : journal with { JournalCluster = header.JournalCluster };
-                verified.Add(new VerifiedGroup(named, header, position));
+                verified.Add(new VerifiedGroup(named, header, position) { LeftOut = verified.Count == 0 ? leftOut : [] });
             }
             catch (InvalidDataException e)
             {
@@ -114,6 +127,9 @@ internal sealed record VerifiedGroup(GroupJournal Journal, SnapshotBytes Header,
 {
     /// <summary>The <c>raft.cluster-id</c> that stays valid for the restored group; empty for none.</summary>
     public IReadOnlyList<ClusterId> ConfiguredId { get; init; } = [];
+
+    /// <summary>With the first group of a backup: the stored groups that the backup lacks.</summary>
+    public IReadOnlyList<GroupId> LeftOut { get; init; } = [];
 
     /// <summary>Returns its id in a new cluster. No client must take a drill for the cluster in its settings.</summary>
     public ClusterId IdIn(ClusterId cluster) => cluster.IsDrill() ? cluster : cluster.Inheriting(ConfiguredId);

@@ -33,6 +33,7 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
             var left = all.Where((_, i) => found[i] is null).ToArray();
             await Task.WhenAll(left.Select(one => one.Import.BeginAsync(cluster, history, cancellationToken)))
                 .ConfigureAwait(false);
+            await LeftOutGroups.MarkAsync(system, settingsOf, groups[0], cancellationToken).ConfigureAwait(false);
             var states = new List<Digest>();
             foreach (var (group, import) in left)
             {

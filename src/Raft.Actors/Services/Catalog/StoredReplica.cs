@@ -23,6 +23,12 @@ internal sealed class StoredReplica(bool isCatalog)
     /// <summary>Whose journal it is; null if it has no cluster.</summary>
     public NodeId? Node { get; private set; }
 
+    /// <summary>The random number of the node's incarnation; 0 if the journal has none.</summary>
+    public long Journal { get; private set; }
+
+    /// <summary>No entry of the journal has a higher index.</summary>
+    public long HighestIndex { get; private set; }
+
     /// <summary>The end of the system group's log.</summary>
     public LogIndex LastIndex => _log is [.., var last] ? last.Index : _replay.Snapshot?.Last.Index ?? default;
 
@@ -36,6 +42,14 @@ internal sealed class StoredReplica(bool isCatalog)
     public void Add(RaftEvent e, long sequenceNr)
     {
         if (_replay.LastSequenceNr == 0) _replay.BeginAt(sequenceNr, e is JournalBegun);
+        HighestIndex = Math.Max(HighestIndex, JournalEnd.IndexIn(e));
+        Journal = e switch
+        {
+            JournalBegun begun => begun.Self.Journal,
+            ReadmissionSought sought => sought.Self.Journal,
+            SnapshotSaved { Self: { } self } => self.Journal,
+            _ => Journal,
+        };
         _isDamaged |= e is DamagedEvent || sequenceNr != _replay.LastSequenceNr + 1;
         try
         {

@@ -13,15 +13,19 @@ internal static class ServiceDiagnosis
 
     /// <returns>The facts about the first group, and the findings, worst first.</returns>
     public static async Task<(ClusterFacts Facts, IReadOnlyList<Finding> Findings)> RunAsync(
-        IReadOnlyList<ServedGroup> groups, CancellationToken cancellationToken)
+        IReadOnlyList<ServedGroup> groups, IReadOnlyList<GroupId> unused, CancellationToken cancellationToken)
     {
+        // An unused group of the catalogue has no node here, which is no fault of this process.
+        groups = [.. groups.ExceptBy(unused, group => group.Id)];
         var measured = Diagnosis.MeasureAsync(groups[0].Require(), cancellationToken);
         var facts = await Task.WhenAll(groups.Select(group => GatherAsync(group, measured, cancellationToken)))
             .ConfigureAwait(false);
         var first = facts[0]!;
-        if (groups.Count == 1) return (first, Diagnosis.Of(first));
+        Finding[] ofUnused = unused.Count == 0 ? [] : [Unused(unused, first)];
+        if (groups.Count == 1) return (first, [.. Diagnosis.Of(first).Concat(ofUnused).OrderByDescending(f => f.Severity)]);
         var ofGroups = groups.Zip(facts, (group, seen) => (group.Name, seen is null ? [Absent(group, first)] : Shown(seen)));
-        return (first, [.. Merge([.. ofGroups]).Concat(Diagnosis.OfProcessesIn(first)).OrderByDescending(f => f.Severity)]);
+        var all = Merge([.. ofGroups]).Concat(Diagnosis.OfProcessesIn(first)).Concat(ofUnused);
+        return (first, [.. all.OrderByDescending(f => f.Severity)]);
     }
 
     /// <summary>A monitor for each of a thousand groups would cost more than its history is worth.</summary>
@@ -35,6 +39,10 @@ internal static class ServiceDiagnosis
 
     private static Finding[] Shown(ClusterFacts facts) =>
         [.. Diagnosis.OfGroupIn(facts).Where(f => f.Severity != Severity.Ok || f.Subject == BackupRule.Name)];
+
+    private static Finding Unused(IReadOnlyList<GroupId> groups, ClusterFacts first) => Subject.About(first.SeenFrom).Warning(
+        $"The program does not name {string.Join(", ", groups)}, so backups lack that data.",
+        "Deploy a program that names it again; or drop it with raft groups drop, and remove it from UnusedGroups.");
 
     private static Finding Absent(ServedGroup group, ClusterFacts first) => Subject.About(first.SeenFrom).Warning(
         $"{first.SeenFrom} can't run the group: {group.Problem}.",

@@ -24,6 +24,8 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
 
     public ILoggingAdapter Log { get; } = Logging.GetLogger(system, typeof(Archiver));
 
+    public IReadOnlyList<GroupId> LeftOut => Groups.LeftOut;
+
     private ArchivingNodes Ready => field ??= new ArchivingNodes(Self, Of(Groups.Serve(first.Group.Value)));
 
     private RaftGroups Groups => RaftGroups.Get(system);
@@ -44,7 +46,7 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
                 .QueryAsync(new CatalogQuery(after), ReadConsistency.Linearizable, stop)
                 .ConfigureAwait(false);
             if (page.Answer.Entries is not [.., var last]) break;
-            all.AddRange(page.Answer.Entries.Where(entry => !entry.IsDropped)
+            all.AddRange(page.Answer.Entries.Where(entry => !entry.IsDropped && !Groups.Runtime.Unused.Contains(entry))
                 .Select(entry => new Reached(entry.Id, placed.Routes.NodesOf(entry), MayBeEmpty: !entry.IsFormed)));
             after = last.Created;
         }

@@ -169,6 +169,9 @@ public sealed class RaftGroups : IExtension
     /// <summary>This process's replica of the system group; null if the service has none.</summary>
     internal RaftGroup? Catalog => Cataloged?.SystemNode;
 
+    /// <inheritdoc cref="UnusedGroups.LeftOut"/>
+    internal IReadOnlyList<GroupId> LeftOut => Runtime.Unused.LeftOut(Cataloged?.Routes.Entries ?? [], FirstReplica);
+
     /// <summary>This process's node id, in the first group.</summary>
     internal NodeId Self => FirstReplica.Settings.NodeId;
 

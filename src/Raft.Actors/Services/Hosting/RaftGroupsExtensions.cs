@@ -21,7 +21,7 @@ public static class RaftGroupsExtensions
         this RaftGroups groups, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(groups);
-        return (await ServiceDiagnosis.RunAsync(groups.All, cancellationToken).ConfigureAwait(false)).Findings;
+        return (await ServiceDiagnosis.RunAsync(groups.All, groups.LeftOut, cancellationToken).ConfigureAwait(false)).Findings;
     }
 
     /// <summary>

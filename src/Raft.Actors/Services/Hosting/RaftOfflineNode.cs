@@ -196,6 +196,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         if (history.Problem is { } problem) throw new RaftConfigurationException(problem);
         var (index, term) = (groups.Max(one => one.Header.Last.Index), groups.Max(one => one.Header.Last.Term));
         if (history.WarningAfter(index, term) is { } warning) warn(warning);
+        if (LeftOutGroups.WarningOf(groups[0].LeftOut) is { } lack) warn(lack);
         return new ServiceRestore(_system, Journals.Join, history).RunAsync(backup, groups, cluster, cancellationToken);
     }
 

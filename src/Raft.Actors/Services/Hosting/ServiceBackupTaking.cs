@@ -29,6 +29,9 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
 
     private readonly ConcurrentDictionary<GroupId, NodeId?> _sources = new();
 
+    /// <summary>The unused groups in the newest snapshot of the catalogue, which this process may not have seen yet.</summary>
+    private GroupId[] _unused = [];
+
     /// <summary>Which calls stood in the way of the newest attempt, and for how long they will.</summary>
     private (string? Obstacle, TimeSpan Wait) _calls;
 
@@ -74,6 +77,7 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
         if (catalog is not null) all.Insert(0, (ServedGroup.Of(groups.Catalog!), catalog));
         return new RaftServiceBackup(
             [.. all.Select(one => (new GroupJournal(one.First.Id, one.First.JournalCluster), one.Second))],
+            [.. groups.LeftOut.Union(_unused).Except(all.Select(one => one.First.Id))],
             done => Pause.ForAsync(KeepInterval, done));
     }
 
@@ -83,7 +87,9 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
             ? await TakeAsync(ServedGroup.Of(system), cancellationToken).ConfigureAwait(false)
             : null;
         var entries = catalog is null ? [] : await ReadAsync(catalog, cancellationToken).ConfigureAwait(false);
-        return (catalog, await ChooseAsync(entries, cancellationToken).ConfigureAwait(false));
+        var unused = entries.Where(entry => !entry.IsDropped).ToLookup(groups.Runtime.Unused.Contains);
+        _unused = [.. unused[true].Select(entry => entry.Id)];
+        return (catalog, await ChooseAsync([.. unused[false]], cancellationToken).ConfigureAwait(false));
     }
 
     /// <returns>The groups besides the system group; null if this process has yet to start one, or has dropped it.</returns>

@@ -33,6 +33,9 @@ internal sealed class ServiceBackups
     /// <summary>How long a restored process waits for a storage that hangs.</summary>
     private static readonly TimeSpan MaxCallTime = TimeSpan.FromSeconds(25);
 
+    /// <summary>How long a sole voter waits for it at each start.</summary>
+    private static readonly TimeSpan MaxLookTime = TimeSpan.FromSeconds(10);
+
     private readonly ActorSystem _system;
     private readonly BackupSetup _setup;
     private readonly RaftSettings _first;
@@ -90,6 +93,25 @@ internal sealed class ServiceBackups
         }
     }
 
+    /// <summary>Keeps a sole voter from serving an older copy of its data. Only proof stops the start, not the storage.</summary>
+    /// <param name="program">All groups of the program.</param>
+    /// <param name="recovery">The cluster of a recovery that is asked for; null for none.</param>
+    /// <exception cref="RaftConfigurationException">Its backups have writes that it lacks.</exception>
+    public void RefuseStaleDisk(RaftSetup program, ClusterId? recovery)
+    {
+        // An empty node has asked the storage already.
+        if (_first.Members.Count > 1 || JournalSetup.JournalOf(_system)?.Names.Any() == false) return;
+#pragma warning disable VSTHRD002, RS0030 // No actor runs on the thread that starts the host.
+        if (FindNewerAsync(program, recovery).GetAwaiter().GetResult() is not var (history, group)) return;
+#pragma warning restore VSTHRD002, RS0030
+        var (self, address) = (_service.Self, _setup.Bucket.Address);
+        throw new RaftConfigurationException(
+            $"{self} does not start: its backups at {address} have writes of the group {group} that it lacks, so its data is an "
+            + $"older copy. Nothing was changed. To get them back, move its data folder away, and run raft restore {address} "
+            + $"--history {history} --members {self} --data with that folder's path. To go on without them, give it another "
+            + "address for its backups.");
+    }
+
     /// <summary>The groups have started. A repetition does nothing.</summary>
     public void Start()
     {
@@ -110,6 +132,29 @@ internal sealed class ServiceBackups
                 .ConfigureAwait(false);
         if (own is not null) _whyWaiting = null;
         return own?.Cluster.IsDrill() == true ? null : _whyWaiting is null;
+    }
+
+    private async Task<(int History, string Group)?> FindNewerAsync(RaftSetup program, ClusterId? recovery)
+    {
+        var (self, names) = (_service.Self, JournalSetup.JournalOf(_system)?.Names.ToHashSet());
+        var named = program.Groups.ToDictionary(
+            group => group.Id.Value, group => new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, group.Id)));
+        string JournalOf(string id) =>
+            RaftSettings.PersistenceIdOf(named.GetValueOrDefault(id, _first).JournalCluster, new GroupId(id), self);
+        bool IsMissing(string id) => named.ContainsKey(id) && names?.Contains(JournalOf(id)) == false;
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(_stopping);
+        late.CancelAfter(MaxLookTime);
+        try
+        {
+            var ends = await StaleDisk.ReadEndsAsync(_setup.Bucket, late.Token).WaitAsync(late.Token).ConfigureAwait(false);
+            return await new StaleDisk(_system, self, JournalOf, IsMissing).FindAsync(ends, recovery).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException)
+        {
+            _service.Log.Warning(
+                "{Node} can't tell whether {Address} has newer data than it: {Reason}", self, _setup.Bucket.Address, e.Message);
+            return null;
+        }
     }
 
     private IEnumerable<string> JournalsOf(RaftSetup program) => program.Groups

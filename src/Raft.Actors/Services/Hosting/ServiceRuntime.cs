@@ -43,6 +43,7 @@ internal sealed class ServiceRuntime
 
         Unused = new UnusedGroups(system, program, _plan, stored);
         _recovery = new ServiceRecovery(system, named, ConfigOf);
+        _backups?.RefuseStaleDisk(program, named.Select(_recovery.Of).FirstOrDefault(one => one is not null)?.Cluster);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);
         var own = new FixedGroups(system, named.Except(_plan?.Groups ?? []), Optional, Starter.Start);
         Groups = _plan is { } plan ? new ReplicatedGroups(system, own, plan.Groups, new(() => Follow(plan, own))) : own;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Actor;
+using Raft.Actors.Backups;
 using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
@@ -30,11 +31,17 @@ internal sealed class UnusedGroups
     /// <summary>The journals of listed groups that no running catalogue would delete.</summary>
     private readonly ConcurrentDictionary<string, NamedJournal> _journals = new();
 
+    /// <summary>The ids of those among them that have data, or whose data a restore has left out.</summary>
+    private readonly ConcurrentDictionary<string, bool> _kept = new();
+
+    /// <summary>The listed names of which this node knows nothing. Another node may have such a group.</summary>
+    private string[] _unknown = [];
+
     /// <param name="system">The ActorSystem, whose groups have not started.</param>
     /// <param name="program">All groups of the program.</param>
     /// <param name="plan">Null if the program has no system group.</param>
     /// <param name="stored">The node's journals; null if they can't be listed.</param>
-    /// <exception cref="RaftConfigurationException">A stored group is neither named nor listed.</exception>
+    /// <exception cref="RaftConfigurationException">A stored group is overlooked, or a named one was left out.</exception>
     public UnusedGroups(ActorSystem system, RaftSetup program, PlacementPlan? plan, StoredJournals? stored)
     {
         (_system, _program, _plan) = (system, program, plan);
@@ -56,6 +63,18 @@ internal sealed class UnusedGroups
     /// <summary>Returns whether the program has given a group of the catalogue up.</summary>
     public bool Contains(CatalogEntry entry) => _listed.Contains(NameOf(entry)) && !CanRun(entry);
 
+    /// <summary>The groups that the service may have stored, and that this process's backups lack, in order.</summary>
+    /// <param name="catalog">The running catalogue.</param>
+    /// <param name="any">Any replica of this process.</param>
+    public IReadOnlyList<GroupId> LeftOut(IEnumerable<CatalogEntry> catalog, RaftGroup any)
+    {
+        CatalogEntry[] entries = [.. catalog.Where(Contains)];
+        var hasOthers = _unknown.Length > 0 && any.Inspection.Nodes.Ids.Any(node => node != any.Settings.NodeId);
+        return [.. entries.Where(entry => !entry.IsDropped).Select(entry => entry.Id.Value).Union(_kept.Keys)
+            .Union(hasOthers ? _unknown.Except(entries.Select(NameOf)) : [])
+            .Order(StringComparer.Ordinal).Select(id => new GroupId(id))];
+    }
+
     /// <summary>Deletes this node's data of a listed group that is in no catalogue.</summary>
     /// <param name="name">The group's name.</param>
     /// <param name="any">Any replica of this process.</param>
@@ -73,6 +92,7 @@ internal sealed class UnusedGroups
             // A program that names the group again then finds what it would find in an empty folder.
             var newStart = new JournalBegun(group, ReplicaDeletion.Next(any.Settings));
             await ReplicaDeletion.RunAsync(_system, any.Settings, journal.Name, newStart).ConfigureAwait(false);
+            _kept.TryRemove(journal.Group, out _);
             return true;
         }
         catch
@@ -104,23 +124,57 @@ internal sealed class UnusedGroups
             : journals[RaftGroups.SystemGroup].Select(one => Read(one.Name, isCatalog: true)).FirstOrDefault();
         var catalog = RecoveryCoverage.CatalogOf(replica);
         var lacking = new List<string>();
+        var marked = FindMarked(stored.Node, journals, catalog, replica);
 
         // With placement, the replicas of one of the program's groups may all be on other nodes.
         foreach (var entry in catalog.Where(entry => !entry.IsDropped && !CanRun(entry)))
         {
             var (name, id) = (NameOf(entry), entry.Id.Value);
-            if (!_listed.Contains(name) && !lacking.Contains(name) && (entry.BelongsToProgram || HasData(id))) lacking.Add(name);
+            if (!_listed.Contains(name) && !lacking.Contains(name)
+                && (entry.BelongsToProgram || marked.Contains(id) || HasData(id)))
+                lacking.Add(name);
             if (_listed.Contains(name) && _plan is null && journals.Contains(id)) _journals[entry.Name] = journals[id].First();
         }
 
         var known = catalog.Select(entry => entry.Id.Value).Concat(KeptJournals.Of(_system).All);
         foreach (var group in journals.Select(one => one.Key).Except(known).Where(group => !IsNamed(group)))
         {
-            if (_listed.Contains(group)) _journals[group] = journals[group].First();
+            if (_listed.Contains(group) || marked.Contains(group)) _journals[group] = journals[group].First();
             else if (!MayBeCreated(group, replica) && HasData(group)) lacking.Add(group);
         }
 
+        foreach (var (name, _, group) in _journals.Values)
+        {
+            if (marked.Contains(group) || Wait(JournalUses.ReadStartAsync(_system, name)) != JournalUse.Blank)
+                _kept[group] = true;
+        }
+
+        _unknown = [.. _listed.Except(catalog.Select(NameOf)).Where(name =>
+            NameRule.IsValid(name) && !journals.Contains(name) && !IsNamed(name) && _program.Kinds?.ContainsKey(name) != true)];
         return lacking;
+    }
+
+    /// <summary>Returns the ids of the groups that a restore has left out.</summary>
+    /// <exception cref="RaftConfigurationException">The program would run one of them.</exception>
+    private HashSet<string> FindMarked(
+        NodeId node, ILookup<string, NamedJournal> journals, IReadOnlyList<CatalogEntry> catalog, StoredReplica? replica)
+    {
+        // A catalogue may have a thousand groups, and only a restored one can have such a group.
+        var entries = catalog.ToLookup(entry => entry.Id.Value);
+        var isRestored = replica is { LastIndex.Value: var last } && (last >= default(LogIndex).GapToNextHistory
+            || Wait(JournalUses.FindUnusedRestoreAsync(_system, journals[RaftGroups.SystemGroup].First().Name)) is not null);
+        NamedJournal[] asked = [.. journals.SelectMany(group => group)
+            .Where(one => entries[one.Group].All(entry => isRestored && !entry.IsDropped))];
+        var areMarked = Wait(Task.WhenAll(asked.Select(one => JournalUses.IsLeftOutAsync(_system, one.Name, node))));
+        HashSet<string> marked = [.. asked.Where((_, i) => areMarked[i]).Select(one => one.Group)];
+        var wanted = marked.Where(id => entries.Contains(id) ? entries[id].Any(CanRun) : IsNamed(id)).ToList();
+        if (wanted.Count == 0) return marked;
+        var names = wanted.Select(id => entries[id].FirstOrDefault()?.Name ?? id);
+        var listed = wanted.Select(id => entries[id].Select(NameOf).FirstOrDefault(id));
+        throw new RaftConfigurationException(
+            $"{node} was restored from a backup that lacks {string.Join(", ", names)}, which would begin empty. Nothing was "
+            + "changed. Restore a backup from a time when the program named it. To give its data up instead, run the program "
+            + $"without it, set {Key} to {string.Join(',', _listed.Union(listed))}, and drop it (docs/operate/groups.md).");
     }
 
     /// <summary>
@@ -148,12 +202,14 @@ internal sealed class UnusedGroups
             ? (group[..end], number)
             : null;
 
-    private StoredReplica Read(string journal, bool isCatalog)
+    private StoredReplica Read(string journal, bool isCatalog) => Wait(StoredReplicas.ReadAsync(_system, journal, isCatalog));
+
+    private static T Wait<T>(Task<T> read)
     {
         try
         {
 #pragma warning disable VSTHRD002, RS0030 // No actor runs on the thread that starts the host.
-            return StoredReplicas.ReadAsync(_system, journal, isCatalog).GetAwaiter().GetResult();
+            return read.GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002, RS0030
         }
         catch (IOException e)

@@ -5,6 +5,7 @@ using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
 using Raft.Actors.Formatting;
 using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
@@ -77,11 +78,15 @@ internal static class BackupCommand
         try
         {
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
-            var (index, bytes, groups) = await new Progress(call.Error)
+            var (index, bytes, groups, lacked) = await new Progress(call.Error)
                 .GetAsync("Reading the backup back", () => VerifyAsync(part, cancellationToken)).ConfigureAwait(false);
             FileSync.Move(part, path, overwrite: false);
-            var text = JsonSerializer.Serialize(new { file = path, index, bytes, groups }, NodeApi.Json);
-            var what = groups is null ? $"the state up to index {Readable.Number(index)}" : $"all groups ({groups.Length})";
+            var leftOut = lacked.Count == 0 ? null : lacked.Select(group => group.Value);
+            var text = JsonSerializer.Serialize(new { file = path, index, bytes, groups, leftOut }, NodeApi.Json);
+            var what = groups is null ? $"the state up to index {Readable.Number(index)}"
+                : leftOut is null ? $"all groups ({groups.Length})"
+                : $"{groups.Length} of {groups.Length + lacked.Count} groups";
+            if (LeftOutGroups.WarningOf(lacked) is { } lack) Terminal.WriteLine(call.Error, lack, Tone.Warning);
             ServiceGroups.WarnIfPartial(call, service);
             await call.PrintAsync(index, text, (output, _) => Terminal.WriteLine(
                 output, $"{path} holds {what}, {Readable.Number(bytes)} bytes. It was read back.", Tone.Good))
@@ -116,18 +121,19 @@ internal static class BackupCommand
     }
 
     /// <returns>For the backup of a service, its groups and the index of the first one.</returns>
-    private static async Task<(long Index, long Bytes, string[]? Groups)> VerifyAsync(
+    private static async Task<(long Index, long Bytes, string[]? Groups, IReadOnlyList<GroupId> LeftOut)> VerifyAsync(
         string path, CancellationToken cancellationToken)
     {
         await using var file = File.OpenRead(path);
         if (BackupFormat.IsOfService(file))
         {
             var all = await RaftServiceBackup.ReadAsync(file, only: null, keys: null, cancellationToken).ConfigureAwait(false);
-            return (all[0].Header.Last.Index.Value, file.Length, [.. all.Select(group => group.Journal.Group.Value)]);
+            string[] groups = [.. all.Select(group => group.Journal.Group.Value)];
+            return (all[0].Header.Last.Index.Value, file.Length, groups, all[0].LeftOut);
         }
 
         var index = await RaftBackup.VerifyAsync(file, cancellationToken).ConfigureAwait(false);
-        return (index.Value, file.Length, null);
+        return (index.Value, file.Length, null, []);
     }
 
     /// <summary>Prints how far a long download is, on standard error, so that it can be piped.</summary>

@@ -53,6 +53,7 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
                 await one.Import.BeginBaseAsync(stop).ConfigureAwait(false);
             }
 
+            await LeftOutGroups.MarkAsync(system, settingsOf, groups[0], stop).ConfigureAwait(false);
             var areWhole = true;
             foreach (var one in all) areWhole &= await TryWriteBaseAsync(plan, one, stop).ConfigureAwait(false);
             if (!areWhole) return false;

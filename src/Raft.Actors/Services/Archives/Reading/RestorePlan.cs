@@ -21,8 +21,8 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     /// <summary>The generations whose objects are there.</summary>
     public IReadOnlyList<ArchiveGeneration> Generations { get; init; } = [];
 
-    /// <summary>Which bases were replaced by earlier ones, as sentences.</summary>
-    public List<string> Warnings { get; } = [];
+    /// <summary>Which groups it lacks, and which bases were replaced by earlier ones, as sentences.</summary>
+    public List<string> Warnings { get; } = LeftOutGroups.WarningOf(LeftOutOf(Header, Point)) is { } lack ? [lack] : [];
 
     public DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds(Point.Date);
 
@@ -38,6 +38,7 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
             groups.Add(new VerifiedGroup(new GroupJournal(id, header.JournalCluster), header, Position: 0));
         }
 
+        groups[0] = groups[0] with { LeftOut = LeftOutOf(Header, Point) };
         return [.. groups];
     }
 
@@ -105,6 +106,9 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
 
         if (ends.FirstOrDefault(end => reached[end.Key] != end.Value).Key is { } group) throw Gap(group, reached[group]);
     }
+
+    private static GroupId[] LeftOutOf(SegmentHeader header, RestorePoint point) =>
+        [.. header.LeftOut.Except(point.Ends.Select(end => end.Group)).Select(id => GroupId.Parse(id))];
 
     private static InvalidDataException Gap(string group, long after) =>
         new($"The archive lacks entry {after + 1} of group {group}.");

@@ -20,6 +20,9 @@ internal interface IArchivedService
 
     ILoggingAdapter Log { get; }
 
+    /// <summary>The stored groups that <see cref="ListAsync"/> leaves out.</summary>
+    IReadOnlyList<GroupId> LeftOut => [];
+
     /// <summary>Returns a random number that is not negative.</summary>
     long NewTag();
 

@@ -32,6 +32,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         Draft.Cuts.Clear();
         if (WhyBroken(newest) is { } why) BeginAfterGap(newest, why);
         Draft.TakeGroupsOf(newest);
+        Draft.LeaveOut(service.LeftOut);
         Draft.AddBases((set, group) => state.FindBase(state.End!, set, group));
         foreach (var cut in cuts)
         {

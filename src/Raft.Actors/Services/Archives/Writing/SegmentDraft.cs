@@ -106,6 +106,15 @@ internal sealed class SegmentDraft
         }
     }
 
+    /// <summary>Notes the stored groups that the points lack. Also an idle service needs a point that says so.</summary>
+    public void LeaveOut(IReadOnlyList<GroupId> groups)
+    {
+        if (Header.LeftOut.SequenceEqual(groups.Select(group => group.Value))) return;
+        Header.LeftOut.Clear();
+        Header.LeftOut.Add(groups.Select(group => group.Value));
+        Header.IsBehind = true;
+    }
+
     /// <summary>
     /// Whether a cut can still become a point: it is not before the newest one, and none of its groups is gone.
     /// </summary>

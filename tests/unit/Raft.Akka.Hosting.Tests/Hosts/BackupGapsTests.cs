@@ -1,0 +1,153 @@
+using Raft.Actors.Archives;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines.KeyValue;
+
+namespace Raft.Hosting.Tests.Hosts;
+
+/// <summary>What a backup lacks, and what only the backups have.</summary>
+public sealed class BackupGapsTests : IDisposable
+{
+    private const string Unused = "UnusedGroups=tickets";
+
+    private readonly TempFolder _root = new();
+
+    private RaftBackupOptions Backups => new() { To = _root.File("backups") };
+
+    private string Folder => _root.File("data");
+
+    public void Dispose() => _root.Dispose();
+
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task A_group_that_a_backup_left_out_does_not_begin_empty_until_it_is_dropped(bool isAutomatic, bool isPlaced)
+    {
+        var (placement, to) = ($"Placement={isPlaced}", $"Backup:To={Backups.To}");
+        await using (var first = await StartAsync(hasTickets: true, placement, to)) await PutAsync(first, "tickets", "a");
+        using var file = new MemoryStream();
+        await using (var rolledBack = await StartAsync(hasTickets: false, placement, to, Unused))
+        {
+            await ArchiveAsync(rolledBack, "a");
+            var backup = await rolledBack.Get<RaftGroups>().OpenBackupAsync();
+            await backup.CopyToAsync(file);
+            Assert.Equal("tickets", Assert.Single(backup.LeftOut).Value);
+            Assert.Contains(await rolledBack.Get<RaftGroups>().DiagnoseAsync(), one => one.What.Contains("not name tickets"));
+        }
+
+        file.Position = 0;
+        await RestoreAsync(node => isAutomatic ? node.RestoreArchiveAsync(Backups, ["n1"]) : node.RestoreAsync(file, ["n1"]));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(hasTickets: true, placement));
+        Assert.Contains("a backup that lacks tickets", refused.Message, StringComparison.Ordinal);
+        await using (var restored = await StartAsync(hasTickets: false, placement, Unused))
+        {
+            Assert.True(await HasAsync(restored, "locks", "a"));
+            Assert.Single((await restored.Get<RaftGroups>().OpenBackupAsync()).LeftOut);
+        }
+
+        await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(hasTickets: true, placement));
+        await using (var restored = await StartAsync(hasTickets: false, placement, Unused))
+        {
+            Assert.True(await restored.Get<RaftGroups>().DropAsync("tickets"));
+            await Eventually.GetAsync(() => restored.Get<RaftGroups>().OpenBackupAsync(), backup => backup.LeftOut.Count == 0);
+        }
+
+        await using var anew = await StartAsync(hasTickets: !isPlaced, placement);
+        Assert.False(await HasAsync(anew, isPlaced ? "locks" : "tickets", "b"));
+    }
+
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_sole_node_does_not_start_on_an_older_copy_of_its_folder(bool isPlaced)
+    {
+        var (placement, to) = ($"Placement={isPlaced}", $"Backup:To={Backups.To}");
+        await GoBackAsync(placement, to);
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(hasTickets: false, placement, to));
+
+        Assert.Contains($"raft restore {Backups.To} --history 1", refused.Message, StringComparison.Ordinal);
+        await using var accepted = await StartAsync(hasTickets: false, placement, $"Backup:To={_root.File("others")}");
+        Assert.Equal((true, false), (await HasAsync(accepted, "locks", "a"), await HasAsync(accepted, "locks", "b")));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_sole_node_starts_although_its_backups_cannot_be_read()
+    {
+        var to = $"Backup:To={Backups.To}";
+        await using (var first = await StartAsync(hasTickets: false, to)) await ArchiveAsync(first, "a");
+        Directory.Delete(Backups.To!, recursive: true);
+        await File.WriteAllTextAsync(Backups.To!, "");
+
+        await using var again = await StartAsync(hasTickets: false, to);
+
+        Assert.True(await HasAsync(again, "locks", "a"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_restore_to_an_earlier_time_starts_beside_the_later_writes()
+    {
+        var to = $"Backup:To={Backups.To}";
+        var before = await GoBackAsync(to);
+
+        await RestoreAsync(node => node.RestoreArchiveAsync(Backups, ["n1"], before));
+
+        await using var restored = await StartAsync(hasTickets: false, to);
+        Assert.Equal((true, false), (await HasAsync(restored, "locks", "a"), await HasAsync(restored, "locks", "b")));
+    }
+
+    private static async Task PutAsync(Service service, string group, string key) =>
+        await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).PutAsync(key, new byte[1], WriteCondition.None);
+
+    private static async Task<bool> HasAsync(Service service, string group, string key) =>
+        (await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).GetAsync(key)).Value is not null;
+
+    /// <summary>Archives the keys a and b, and puts back a copy of the folder from between the two.</summary>
+    /// <returns>The time of that copy.</returns>
+    private async Task<DateTimeOffset> GoBackAsync(params string[] settings)
+    {
+        await using (var first = await StartAsync(hasTickets: false, settings)) await ArchiveAsync(first, "a");
+        var (copy, copied) = (_root.File("copy"), DateTimeOffset.UtcNow);
+        foreach (var file in Directory.GetFiles(Folder, "*", SearchOption.AllDirectories))
+        {
+            var target = new FileInfo(Path.Combine(copy, Path.GetRelativePath(Folder, file)));
+            target.Directory!.Create();
+            File.Copy(file, target.FullName);
+        }
+
+        await using (var second = await StartAsync(hasTickets: false, settings)) await ArchiveAsync(second, "b");
+        Directory.Delete(Folder, recursive: true);
+        Directory.Move(copy, Folder);
+        return copied;
+    }
+
+    /// <summary>Writes until the backups have a point after the first of these writes.</summary>
+    private async Task ArchiveAsync(Service service, string key)
+    {
+        await PutAsync(service, "locks", key);
+        var written = DateTimeOffset.UtcNow;
+        await Eventually.GetAsync(
+            async () =>
+            {
+                await PutAsync(service, "locks", key);
+                return await RaftArchive.ListAsync(Backups);
+            },
+            all => all.Any(history => history.Spans.Any(span => span.To > written.AddSeconds(1))));
+    }
+
+    private async Task RestoreAsync(Func<RaftOfflineNode, Task> restore)
+    {
+        Directory.Delete(Folder, recursive: true);
+        await using var node = await RaftOfflineNode.OpenAsync(
+            "raft", "n1", akka => akka.WithSqliteJournal(Path.Combine(Folder, "n1")));
+        await restore(node);
+    }
+
+    private Task<Service> StartAsync(bool hasTickets, params string[] settings) => Service.StartAsync(
+        _root, raft => (hasTickets ? raft.AddStateMachine<KeyValueStore>("tickets") : raft).AddLocks(), settings);
+}
