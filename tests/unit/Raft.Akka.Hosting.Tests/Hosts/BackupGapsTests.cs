@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Archives;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -36,7 +37,8 @@ public sealed class BackupGapsTests : IDisposable
             var backup = await rolledBack.Get<RaftGroups>().OpenBackupAsync();
             await backup.CopyToAsync(file);
             Assert.Equal("tickets", Assert.Single(backup.LeftOut).Value);
-            Assert.Contains(await rolledBack.Get<RaftGroups>().DiagnoseAsync(), one => one.What.Contains("not name tickets"));
+            var findings = await rolledBack.Get<RaftGroups>().DiagnoseAsync();
+            Assert.Contains(findings, one => one.What.Contains("not name tickets", StringComparison.Ordinal));
         }
 
         file.Position = 0;
@@ -53,6 +55,9 @@ public sealed class BackupGapsTests : IDisposable
         await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(hasTickets: true, placement));
         await using (var restored = await StartAsync(hasTickets: false, placement, Unused))
         {
+            await Eventually.GetAsync(
+                () => restored.Get<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("ready")),
+                report => report.Status == HealthStatus.Healthy);
             Assert.True(await restored.Get<RaftGroups>().DropAsync("tickets"));
             await Eventually.GetAsync(() => restored.Get<RaftGroups>().OpenBackupAsync(), backup => backup.LeftOut.Count == 0);
         }
