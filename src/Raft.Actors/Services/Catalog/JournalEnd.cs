@@ -21,13 +21,6 @@ internal sealed class JournalEnd(string persistenceId, TaskCompletionSource<long
     /// <inheritdoc/>
     public override Recovery Recovery => new(SnapshotSelectionCriteria.None, long.MaxValue, replayMax: 1);
 
-    public static Task<long> ReadAsync(ActorSystem system, string persistenceId)
-    {
-        var found = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.ActorOf(ActorProps.Create(() => new JournalEnd(persistenceId, found)));
-        return found.Task;
-    }
-
     /// <summary>Returns the highest index that an event has or covers; 0 for none.</summary>
     public static long IndexIn(object e) => e switch
     {
@@ -57,5 +50,16 @@ internal sealed class JournalEnd(string persistenceId, TaskCompletionSource<long
     {
         found.TrySetResult(_index);
         base.PostStop();
+    }
+}
+
+/// <summary>Runs a <see cref="JournalEnd"/>.</summary>
+internal static class JournalEnds
+{
+    public static Task<long> ReadAsync(ActorSystem system, string persistenceId)
+    {
+        var found = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        system.ActorOf(ActorProps.Create(() => new JournalEnd(persistenceId, found)));
+        return found.Task;
     }
 }

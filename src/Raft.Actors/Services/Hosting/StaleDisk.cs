@@ -69,7 +69,7 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
 
     /// <summary>A usual start ends here, and does not read its journals twice.</summary>
     private async Task<bool> MayBeAheadAsync(ArchivedGroup group) =>
-        await JournalEnd.ReadAsync(system, journalOf(group.Id)).ConfigureAwait(false) < group.Last.Index;
+        await JournalEnds.ReadAsync(system, journalOf(group.Id)).ConfigureAwait(false) < group.Last.Index;
 
     /// <returns>Null unless the journal is whole, and the one that was archived. A restore or a recovery makes another.</returns>
     private async Task<StoredReplica?> FindOwnAsync(ArchivedGroup group)
