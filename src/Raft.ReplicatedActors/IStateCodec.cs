@@ -19,6 +19,9 @@ internal interface IStateCodec : IRaftCodec
     /// <summary>Returns a hash of the stored members of a value, to notice a change; null if it can't be written.</summary>
     ulong? HashOf<T>(T value);
 
+    /// <summary>Returns what <see cref="HashOf"/> hashes. The codec must be JSON.</summary>
+    byte[] WriteFields<T>(T value);
+
     /// <summary>Whether no code can change a state that this codec has read.</summary>
     /// <param name="declared">The type as which it was read.</param>
     /// <param name="state">The state.</param>

@@ -115,6 +115,9 @@ public abstract class ReplicatedActor
     /// <inheritdoc cref="IStateCodec.HashOf"/>
     internal abstract ulong? HashState(IStateCodec codec);
 
+    /// <inheritdoc cref="IStateCodec.WriteFields"/>
+    internal abstract byte[] WriteFields(IStateCodec codec);
+
     /// <summary>Whether a class of actors with this type of state declares it as nullable.</summary>
     internal abstract bool MayBeNullIn(Type actor);
 
@@ -231,7 +234,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         if (Own is not { } state || HasNoParts) return;
         try
         {
-            Own = codec.Read<TState>(new ReadOnlySequence<byte>(codec.Write(state)));
+            var written = codec is IStateCodec states ? states.WriteState(state, unknown: null) : codec.Write(state);
+            Own = codec.Read<TState>(new ReadOnlySequence<byte>(written));
         }
         catch (Exception) when (!ReferenceEquals(state, NewState()))
         {
@@ -254,6 +258,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     }
 
     internal sealed override ulong? HashState(IStateCodec codec) => HasNoParts ? 0 : codec.HashOf(_state);
+
+    internal sealed override byte[] WriteFields(IStateCodec codec) => codec.WriteFields(Own);
 
     internal sealed override bool MayBeNullIn(Type actor) => DefaultState<TState>.MayBeNullIn(actor);
 

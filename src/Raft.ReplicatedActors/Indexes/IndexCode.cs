@@ -9,6 +9,7 @@ using Raft.ReplicatedActors.Ordering;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
+using static Raft.ReplicatedActors.States.ProgramCode;
 
 namespace Raft.ReplicatedActors.Indexes;
 
@@ -100,11 +101,6 @@ internal sealed class IndexCode(Shape shape)
         foreach (var migration in migrations) Refer(migration);
         for (AddOpen(); _read.TryDequeue(out var field); AddOpen()) AddInitializers(field);
     }
-
-    /// <summary>The generator of regular expressions writes into a namespace of .NET.</summary>
-    private static bool IsOfProgram(Type type) =>
-        !type.HasElementType && !type.IsGenericParameter && type.Assembly != typeof(IndexCode).Assembly
-        && (!Fields.IsOfDotNet(type) || type.Namespace!.EndsWith(".Generated", StringComparison.Ordinal));
 
     private static bool IsGenerated(MemberInfo member) => member.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute));
 

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -52,6 +53,9 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
 
     /// <summary>What the method returns, or what its task has; <c>void</c> for nothing.</summary>
     public Type Result { get; } = ResultOf(method.ReturnType);
+
+    /// <summary>The names of the tuples in <see cref="Result"/>; null for none.</summary>
+    public string?[]? ResultTuples => TupleNames.OfResult(declared) ?? TupleNames.OfResult(method);
 
     private bool ReturnsTask => Result != method.ReturnType;
 

@@ -91,7 +91,7 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
 
     public ReplacedKinds Kinds { get; } = new(catalog);
 
-    public ResultShapes Results { get; } = new(codec);
+    public ResultShapes Results { get; } = new(codec, catalog);
 
     private StateCodec Codec => codec;
 

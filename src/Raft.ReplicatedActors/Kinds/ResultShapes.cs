@@ -11,16 +11,20 @@ namespace Raft.ReplicatedActors.Kinds;
 /// has a shape only if that is another one, or if a later build may get the same answer. Thread-safe.
 /// </summary>
 /// <param name="codec">The program's codec.</param>
-internal sealed class ResultShapes(StateCodec codec)
+/// <param name="catalog">The program's actors.</param>
+internal sealed class ResultShapes(StateCodec codec, ActorCatalog catalog)
 {
-    private readonly ConcurrentDictionary<Type, ShapeCheck> _checks = new();
+    /// <summary>Null for a type with tuples, whose names only the method has.</summary>
+    private readonly ConcurrentDictionary<Type, ShapeCheck?> _checks = new();
+    private readonly ConcurrentDictionary<(Type Result, Type Message), ShapeCheck> _withTuples = new();
 
     /// <summary>Returns <see cref="Call.ResultShape"/> for a call.</summary>
-    public ulong IdFor(MessageHandler handler) => handler.Result is { } type ? CheckOf(type).Id : 0;
+    public ulong IdFor(MessageHandler handler) => handler.Result is { } type ? CheckOf(type, handler.Message).Id : 0;
 
     /// <summary>Returns <see cref="Outcome.ResultShape"/> for the answer to a call; empty unless its caller needs that.</summary>
     public ByteString TextFor(Call call, MessageHandler handler) =>
-        handler.Result is { } type && CheckOf(type) is var own && (call.ResultShape != own.Id || call.Chain.Count > 0)
+        handler.Result is { } type && CheckOf(type, handler.Message) is var own
+        && (call.ResultShape != own.Id || call.Chain.Count > 0)
             ? own.Text
             : ByteString.Empty;
 
@@ -31,7 +35,7 @@ internal sealed class ResultShapes(StateCodec codec)
     {
         if (Written.TryGet<Outcome>(result, out var answer)) result = answer.Result.Memory;
         if (Written.TryGet<T>(result, out var shared)) return shared;
-        var own = CheckOf(typeof(T));
+        var own = CheckOf(typeof(T), message.GetType());
         var why = answer is { ResultShapeId: not 0 and var id } && id != own.Id
             ? "a build with another type of result has answered, in an earlier attempt"
             : own.FindMisreading(result, answer is { ResultShape.IsEmpty: false } ? answer.ResultShape : own.Text);
@@ -51,5 +55,14 @@ internal sealed class ResultShapes(StateCodec codec)
             : $"This build would misread the answer to {StoredName.Of(message.GetType()).Short}")
         + $": {why}. Undo the change, and use a new method for the new form.");
 
-    private ShapeCheck CheckOf(Type type) => _checks.GetOrAdd(type, static (one, with) => new ShapeCheck(with, one), codec);
+    private ShapeCheck CheckOf(Type type, Type message) =>
+        _checks.GetOrAdd(
+            type,
+            static (one, with) => TupleNames.MayBeIn(one) ? null : new ShapeCheck(with, one, tuples: TupleNames.InBases(one)),
+            codec)
+        ?? _withTuples.GetOrAdd((type, message), static (key, self) => self.WithTuples(key.Result, key.Message), this);
+
+    private ShapeCheck WithTuples(Type type, Type message) => new(codec, type, tuples: catalog.Kinds
+        .OrderBy(kind => kind.Name, StringComparer.Ordinal).SelectMany(kind => kind.Handlers)
+        .FirstOrDefault(handler => handler.Result == type && handler.Message.IsAssignableFrom(message))?.Method.ResultTuples);
 }

@@ -14,7 +14,9 @@ namespace Raft.ReplicatedActors.Shapes;
 /// <param name="needsAll">Whether a stored member that the type lacks counts as a change.</param>
 /// <param name="drawn">Null if a member that is not stored may get any value.</param>
 /// <param name="skipsHooks">Whether an object with a hook counts as unchanged.</param>
-internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, DrawnMembers? drawn, bool skipsHooks)
+/// <param name="keepsOrder">Whether a set must keep the order of what was stored as a list.</param>
+internal sealed class ChangedMembers(
+    JsonContracts contracts, bool needsAll, DrawnMembers? drawn, bool skipsHooks, bool keepsOrder)
 {
     private static readonly JsonElement Null = JsonElement.Parse("null");
 
@@ -34,7 +36,8 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, Dra
                 : stored.ValueKind != written.ValueKind ? Altered(place)
                 : stored.ValueKind == JsonValueKind.Object ? InEntries(place, stored, written)
                 : type.IsUnordered ? InSet(place.Items, [.. stored.EnumerateArray()], [.. written.EnumerateArray()])
-                : First(stored.EnumerateArray().Zip(written.EnumerateArray(), (one, other) => Find(place.Items, one, other)));
+                    ?? (WasList(place) && InList(place, stored, written) is not null ? Reordered(place) : null)
+                : InList(place, stored, written);
         if (type.Json.Kind == JsonTypeInfoKind.Object && (stored.ValueKind, written.ValueKind) is
             (JsonValueKind.Object, JsonValueKind.Object))
             return type == place.Type.Of(written) ? InObject(place.As(type, stored), stored, written) : Altered(place);
@@ -47,6 +50,9 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, Dra
     private static string Resized(Place place) =>
         $"{place.Label} gains or loses elements when it is read (entries that are stored apart must not be equal, and "
         + "constructors and setters must keep what is stored)";
+
+    private static string Reordered(Place place) =>
+        $"{place.Label} has changed from {place.Writer!.Value.Name} to a set, which would give it another order";
 
     private static string? First(IEnumerable<string?> found) => found.FirstOrDefault(why => why is not null);
 
@@ -110,14 +116,20 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, Dra
     /// <summary>Returns the value of a member that its writer had and left out; null if that is not known.</summary>
     private JsonElement? OmittedAt(Place place, StoredMember member)
     {
-        if (place.Omitting is not { IsAny: false } writer || member.Property.ShouldSerialize is not null
-            || member.Field is null || Fields.IsPrivateReadOnly(member.Field))
+        if (place.Writer is not { IsAny: false, Shape.WritesDefaults: false } writer
+            || member.Property.ShouldSerialize is not null || member.Field is null || Fields.IsPrivateReadOnly(member.Field))
             return null;
         return writer.Reference.EndsWith('?') || !place.Type.Type.IsValueType
             ? Null
             : UserCode.OrDefault<JsonElement?>(() => JsonSerializer.SerializeToElement(
                 OmittedDefaults.DefaultOf(place.Type.Type), place.Type.Type, contracts.Lenient(member.Property.CustomConverter)));
     }
+
+    private bool WasList(Place place) =>
+        keepsOrder && place.Type.Identity.IsSet && place.Writer?.Type is { Items: not null, Keys: null, Unique: false };
+
+    private string? InList(Place place, JsonElement stored, JsonElement written) =>
+        First(stored.EnumerateArray().Zip(written.EnumerateArray(), (one, other) => Find(place.Items, one, other)));
 
     private string? InEntries(Place place, JsonElement stored, JsonElement written)
     {
@@ -161,9 +173,9 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, Dra
 
     /// <summary>A place in a value.</summary>
     /// <param name="Type">The type that reads it.</param>
-    /// <param name="Omitting">The type that has written it, if that may have omitted null and default values.</param>
+    /// <param name="Writer">The type that has written it; null if that is not known.</param>
     /// <param name="Owner">The nearest object around it, with its member that leads here; null if there is none.</param>
-    internal readonly record struct Place(StoredType Type, TypeInShape? Omitting, (StoredType Type, StoredMember Member)? Owner)
+    internal readonly record struct Place(StoredType Type, TypeInShape? Writer, (StoredType Type, StoredMember Member)? Owner)
     {
         public string Label =>
             Owner is var (type, member) ? $"{StoredName.Of(type.Type).Local}.{member.Name}" : StoredName.Of(Type.Type).Local;
@@ -171,14 +183,14 @@ internal sealed class ChangedMembers(JsonContracts contracts, bool needsAll, Dra
         public JsonPropertyInfo? Member => Owner?.Member is { } member && member.Type == Type ? member.Property : null;
 
         /// <summary>Rows have shapes of their own, which may lack members of that of their state.</summary>
-        public Place Items => new(Type.Element!, Omitting?.Type is { Rows: false } ? Omitting?.Items : null, Owner);
+        public Place Items => new(Type.Element!, Writer?.Type is { Rows: false } ? Writer?.Items : null, Owner);
 
-        public Place At(StoredMember member) => new(member.Type!, Omitting?.Member(member.Property.Name), (Type, member));
+        public Place At(StoredMember member) => new(member.Type!, Writer?.Member(member.Property.Name), (Type, member));
 
         public Place As(StoredType derived, JsonElement value) => this with
         {
             Type = derived,
-            Omitting = Reading.DiscriminatorIn(value, Omitting?.Type?.Discriminator) is { } id ? Omitting?.Derived(id) : Omitting,
+            Writer = Reading.DiscriminatorIn(value, Writer?.Type?.Discriminator) is { } id ? Writer?.Derived(id) : Writer,
         };
     }
 }

@@ -75,8 +75,8 @@ internal sealed class Comparison
 
     /// <summary>Returns the clause for a member of a call that the reading type lacks.</summary>
     public static string Lacks(string owner, string member) =>
-        $"{owner} has no {member} in this build (if it is new, pass it once all nodes have it; if it is given up, put "
-        + $"[FormerMember(\"{member}\")] on {owner})";
+        $"{owner} has no {member} in this build (if it is new, give it the default false, 0, null or empty, and pass another "
+        + $"value once all nodes have it; if it is given up, put [FormerMember(\"{member}\")] on {owner})";
 
     private static bool IsPresent(JsonElement value) => value.ValueKind != JsonValueKind.Null;
 
@@ -149,6 +149,7 @@ internal sealed class Comparison
             case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:
                 if (now.Unique && !was.Unique) Note(place, Retyped(place, HasDuplicates));
                 CompareDirection(place);
+                CompareOrder(place);
                 if (was.Rows && now.Rows && OrderOf(was.Keys) != OrderOf(now.Keys))
                     Note(place, Retyped(place, value => value.ValueKind == JsonValueKind.String));
                 place.Reading.Keys = Add(place, type => type.Keys, $"a key of {place.Subject}");
@@ -172,6 +173,15 @@ internal sealed class Comparison
             return;
         NoteOpen(place, new Misreading(
             $"{place.Label} has changed from {stored.Name} to {current.Name}, which would turn it upside down",
+            value => value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 1));
+    }
+
+    /// <summary>Such a set has another order in each process, so writing it back proves nothing.</summary>
+    private void CompareOrder(Place place)
+    {
+        if (_isCall || place.Stored.Type!.Unique || !place.Current.IsShuffled) return;
+        Note(place, new Misreading(
+            $"{place.Label} has changed from {place.Stored.Name} to {place.Current.Name}, which would lose its order",
             value => value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 1));
     }
 

@@ -5,12 +5,15 @@ using Raft.ReplicatedActors.States;
 namespace Raft.ReplicatedActors.Shapes;
 
 /// <summary>
-/// The values of a message's optional members that mean the same as their absence. A build that lacks such a member can still
-/// handle a message which has its default.
+/// The values of a message's optional members that a build which lacks them may ignore: a default that is false, 0, null or
+/// empty. Any other default, such as <c>dryRun = true</c>, asks for something that such a build does not do.
 /// </summary>
 internal static class DefaultArguments
 {
-    /// <summary>Returns the JSON of the defaults other than null, by member; null if there are none.</summary>
+    /// <summary>Stands for a default that may not be ignored. No value has this JSON.</summary>
+    private const string None = "";
+
+    /// <summary>Returns the JSON of those values other than null, by member; null if there are none.</summary>
     public static SortedDictionary<string, string>? Of(JsonTypeInfo json, JsonContracts contracts)
     {
         var defaults = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -27,17 +30,19 @@ internal static class DefaultArguments
     private static object? Blank(JsonTypeInfo json, JsonContracts contracts) =>
         json.CreateObject?.Invoke() ?? EmptyObject.Read(json.Type, contracts.Reading).Value;
 
-    /// <summary>An initializer counts only if it gives a constant: a shape must be the same in every process.</summary>
     private static string? TextOf(JsonPropertyInfo property, Lazy<object?[]> blanks, JsonContracts contracts)
     {
         var type = property.PropertyType;
-        string Write(object? value) => JsonSerializer.Serialize(value, type, contracts.WritingWith(property.CustomConverter));
+        string IfEmpty(object? value) =>
+            JsonSerializer.Serialize(value, type, contracts.WritingWith(property.CustomConverter)) is var text
+            && (text is "[]" or "{}" or "\"\"" || value is null || value.Equals(OmittedDefaults.DefaultOf(value.GetType())))
+                ? text
+                : None;
         if (property.AssociatedParameter is { IsMemberInitializer: false } parameter)
-            return parameter.HasDefaultValue ? Write(parameter.DefaultValue ?? OmittedDefaults.DefaultOf(type)) : null;
+            return parameter.HasDefaultValue ? IfEmpty(parameter.DefaultValue ?? OmittedDefaults.DefaultOf(type)) : null;
         if (blanks.Value is not [{ } one, { } other]) return null;
-        var (value, text) = (property.Get!(one), Write(property.Get(other)));
-        var isConstant = value is string or decimal or Enum || value?.GetType().IsPrimitive == true
-            || text is "[]" or "{}" || Equals(value, OmittedDefaults.DefaultOf(type));
-        return isConstant && Write(value) == text ? text : null;
+
+        // A shape must be the same in every process.
+        return IfEmpty(property.Get!(one)) is var first && first == IfEmpty(property.Get(other)) ? first : None;
     }
 }

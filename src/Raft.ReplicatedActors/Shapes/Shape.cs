@@ -127,6 +127,9 @@ internal readonly record struct TypeInShape(Shape Shape, string Reference)
     public bool IsStack =>
         Type?.Stack ?? (Name.Split('<')[0] is "Stack" or "ConcurrentStack" or "ImmutableStack" or "IImmutableStack");
 
+    /// <summary>Whether it is a set in the order of its hash codes.</summary>
+    public bool IsShuffled => Name.Split('<')[0] is "ImmutableHashSet" or "IImmutableSet" or "FrozenSet";
+
     public TypeInShape? Items => Of(Type?.Items);
 
     public TypeInShape? Keys => Of(Type?.Keys);

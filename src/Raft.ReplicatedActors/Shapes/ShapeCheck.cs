@@ -9,9 +9,12 @@ namespace Raft.ReplicatedActors.Shapes;
 /// <param name="codec">The program's codec.</param>
 /// <param name="type">The type that reads them.</param>
 /// <param name="isCommand">Whether they are acted on, so that a member which the type lacks must not be ignored.</param>
-internal sealed class ShapeCheck(IRaftCodec codec, Type type, bool isCommand = false)
+/// <param name="tuples">The names of the tuples in the type itself; null for none.</param>
+internal sealed class ShapeCheck(IRaftCodec codec, Type type, bool isCommand = false, string?[]? tuples = null)
 {
-    private readonly NamedShape _reader = NamedShape.Of(codec, isCommand ? ShapeRole.Message : ShapeRole.State, "", type);
+    private readonly NamedShape _reader =
+        NamedShape.Of(codec, isCommand ? ShapeRole.Message : ShapeRole.State, "", type, tuples);
+
     private readonly ShapeHistory _comparisons = new([]);
 
     /// <summary>The shape of the type, to be kept with the values that it writes.</summary>

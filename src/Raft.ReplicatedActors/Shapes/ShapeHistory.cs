@@ -58,9 +58,9 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
         if (id == reader.Id && !MayHaveOmitted(reader))
             return reader.WriteBack is { Graph.MayAlter: true } own ? own.FindChangeOnce(value, IntactValues.OwnShape) : null;
         var stored = WriterOf(reader, id, text);
-        var omitting = id != 0 && stored?.Shape is { WritesDefaults: false } shape ? shape : null;
+        var writer = id != 0 ? stored?.Shape : null;
         return Between(stored, reader, value)
-            ?? reader.WriteBack?.FindChangeOnce(value, id, omitting, needsAll: id != 0 && stored is null && reader.IsCall);
+            ?? reader.WriteBack?.FindChangeOnce(value, id, writer, needsAll: id != 0 && stored is null && reader.IsCall);
     }
 
     /// <summary>Returns what the shapes alone say of a value. That runs none of the program's code.</summary>

@@ -18,7 +18,15 @@ internal static class TupleNames
     public static string?[]? Of(MemberInfo? member, Type type, Type owner) =>
         In(member) ?? InBases(type) ?? (member?.DeclaringType?.IsGenericType == true ? InBases(owner) : null);
 
-    private static string?[]? InBases(Type? type) => type is null ? null : In(type) ?? InBases(type.BaseType);
+    /// <summary>Returns the names in what a method returns.</summary>
+    public static string?[]? OfResult(MethodInfo? method) =>
+        method?.ReturnParameter.GetCustomAttribute<TupleElementNamesAttribute>(inherit: false)?.TransformNames.ToArray();
+
+    /// <summary>Whether a type is a tuple, or has one as an element or a type argument.</summary>
+    public static bool MayBeIn(Type type) => (type.IsValueType && type.IsAssignableTo(typeof(ITuple)))
+        || (type.IsArray ? MayBeIn(type.GetElementType()!) : type.GenericTypeArguments.Any(MayBeIn));
+
+    public static string?[]? InBases(Type? type) => type is null ? null : In(type) ?? InBases(type.BaseType);
 
     /// <summary>Returns a clause for the first element that has changed its name; null if none has.</summary>
     /// <param name="label">The member that has the tuples.</param>

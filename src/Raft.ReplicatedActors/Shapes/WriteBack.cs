@@ -26,13 +26,13 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
     /// <summary>Does what <see cref="FindChange"/> does, unless the value has passed before or this process wrote it.</summary>
     /// <param name="value">The value.</param>
     /// <param name="id">The id of the shape that has written it.</param>
-    /// <param name="omitting">That shape, if it may have omitted null and default values.</param>
+    /// <param name="writer">That shape; null if it is not known, or is that of the type.</param>
     /// <param name="needsAll">Whether a member that the type lacks counts as a change.</param>
-    public string? FindChangeOnce(ReadOnlyMemory<byte> value, ulong id, Shape? omitting = null, bool needsAll = false)
+    public string? FindChangeOnce(ReadOnlyMemory<byte> value, ulong id, Shape? writer = null, bool needsAll = false)
     {
         if (Graph.Intact.Contains(value.Span, id)) return null;
         if (Written(value) is not { } written) return null;
-        var why = Judge(value, written, omitting, needsAll, isReadOnce ? null : Drawn);
+        var why = Judge(value, written, writer, needsAll, isReadOnce ? null : Drawn);
         if (why is null) Graph.Intact.Add(value.Span, id);
         return why;
     }
@@ -40,8 +40,8 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
     /// <summary>Returns a clause for a member that would change; null for none, or if the reader will fail anyway.</summary>
     /// <remarks>The value is stored as it is read, so the members that it lacks may get any value.</remarks>
     /// <inheritdoc cref="FindChangeOnce" path="/param"/>
-    public string? FindChange(ReadOnlyMemory<byte> value, Shape? omitting = null) =>
-        Written(value) is { } written ? Judge(value, written, omitting, needsAll: false, drawn: null) : null;
+    public string? FindChange(ReadOnlyMemory<byte> value, Shape? writer = null) =>
+        Written(value) is { } written ? Judge(value, written, writer, needsAll: false, drawn: null) : null;
 
     private byte[]? Written(ReadOnlyMemory<byte> value)
     {
@@ -57,18 +57,18 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
     }
 
     /// <summary>A hook changes its object on purpose, so a change there counts only if it also happens without hooks.</summary>
-    private string? Judge(ReadOnlyMemory<byte> value, byte[] written, Shape? omitting, bool needsAll, DrawnMembers? drawn)
+    private string? Judge(ReadOnlyMemory<byte> value, byte[] written, Shape? writer, bool needsAll, DrawnMembers? drawn)
     {
         string? Find(byte[] again, bool skipsHooks) => value.Span.SequenceEqual(again)
             ? null
-            : Compare(value, again, omitting, new ChangedMembers(Graph.Root.Contracts, needsAll, drawn, skipsHooks));
+            : Compare(value, again, writer, new(Graph.Root.Contracts, needsAll, drawn, skipsHooks, keepsOrder: !isReadOnce));
         return Find(written, skipsHooks: true)
             ?? (Graph.HasHooks && Find(written, skipsHooks: false) is not null && WithoutHooks.Written(value) is { } bare
                 ? Find(bare, skipsHooks: false)
                 : null);
     }
 
-    private string? Compare(ReadOnlyMemory<byte> value, byte[] written, Shape? omitting, ChangedMembers changes)
+    private string? Compare(ReadOnlyMemory<byte> value, byte[] written, Shape? writer, ChangedMembers changes)
     {
         var options = new JsonDocumentOptions
         {
@@ -77,7 +77,7 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
             CommentHandling = JsonCommentHandling.Skip,
         };
         using JsonDocument before = JsonDocument.Parse(value, options), after = JsonDocument.Parse(written, options);
-        var root = new ChangedMembers.Place(Graph.Root, omitting is null ? null : TypeInShape.RootOf(omitting), Owner: null);
+        var root = new ChangedMembers.Place(Graph.Root, writer is null ? null : TypeInShape.RootOf(writer), Owner: null);
         return changes.Find(root, before.RootElement, after.RootElement);
     }
 }

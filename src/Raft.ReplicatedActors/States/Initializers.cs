@@ -13,19 +13,22 @@ internal static class Initializers
         "Guid.NewGuid", "Guid.CreateVersion7",
     ];
 
-    /// <summary>Returns the source of time or chance that a method or its lambdas use themselves; null for none.</summary>
-    public static string? SourceIn(MethodBase method, int depth = 4) => MethodCode.Of(method)
-        .Select(step => step.Code == OpCodes.Ldftn && step.Member is MethodBase lambda && depth > 0
-            ? SourceIn(lambda, depth - 1)
-            : SourceOf(step.Member))
-        .FirstOrDefault(source => source is not null);
+    /// <summary>Returns the source of time or chance that a method uses, also in the program's helpers; null for none.</summary>
+    /// <param name="method">The method.</param>
+    /// <param name="entersConstructors">Whether constructors count, although their caller may replace what they assign.</param>
+    public static string? SourceIn(MethodBase method, bool entersConstructors = false) =>
+        ProgramCode.ReachedFrom(method, entersConstructors).Select(step => SourceOf(step.Member))
+            .FirstOrDefault(source => source is not null);
 
-    /// <summary>Whether a field's initializer itself uses the clock or chance.</summary>
+    /// <summary>Whether a field's initializer uses the clock or chance, also in the program's helpers.</summary>
     public static bool Varies(FieldInfo? field) => field?.DeclaringType is { IsValueType: false } owner
         && owner.GetConstructors(Fields.Own).Any(constructor => Varies(field, MethodCode.Of(constructor)));
 
     private static string? SourceOf(MemberInfo? member) => $"{member?.DeclaringType?.Name}.{member?.Name}" is var name
         && Varying.Contains(name) ? name.Replace("get_", "", StringComparison.Ordinal) : null;
+
+    private static bool CallsSource(MemberInfo member) => member is MethodBase helper
+        && ProgramCode.IsOfProgram(helper.DeclaringType!) && SourceIn(helper, entersConstructors: true) is not null;
 
     /// <summary>The compiler puts the initializers before the call of the base's constructor.</summary>
     private static bool Varies(FieldInfo field, List<Instruction> constructor)
@@ -37,7 +40,7 @@ internal static class Initializers
             if (step.Code == OpCodes.Call && member is ConstructorInfo && (type == owner || type == owner.BaseType)) break;
             var isStore = step.Code == OpCodes.Stfld && type == owner;
             if (isStore && member.Name == field.Name) return varies;
-            varies = !isStore && (varies || SourceOf(member) is not null);
+            varies = !isStore && (varies || SourceOf(member) is not null || CallsSource(member));
         }
 
         return false;

@@ -113,6 +113,7 @@ internal sealed class JsonContracts
         json = shape?.AsPairs(options) ?? json;
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
         if (HasProperties(json)) OmittedDefaults.Overrule(json);
+        if (HasProperties(json)) LazyMembers.LeaveUnfilled(json);
         if (HasProperties(json)) ComputedMembers.MakeOptional(json);
         Doubts.AddTo(json, shape);
         return json;

@@ -26,6 +26,7 @@ internal sealed class JsonOutput
     private bool _isInDoubt;
     private bool _hasOptionalFields;
     private bool _omitsComputed;
+    private WrittenAs _purpose;
 
     /// <summary>The serializer does not count the levels within a <see cref="JsonElement"/>, but reading does.</summary>
     private JsonOutput(int maxDepth) => _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { MaxDepth = maxDepth });
@@ -36,6 +37,9 @@ internal sealed class JsonOutput
     /// <inheritdoc cref="ComputedMembers"/>
     public static bool OmitsComputed => _current is { _omitsComputed: true };
 
+    /// <summary>What <see cref="LazyMembers"/> go by.</summary>
+    public static WrittenAs Purpose => _current?._purpose ?? WrittenAs.Value;
+
     /// <summary>The value has something that only a comparison can judge.</summary>
     public static void Doubt() => _current?._isInDoubt = true;
 
@@ -43,28 +47,30 @@ internal sealed class JsonOutput
     public static void Mark(int tabs) =>
         _current?._marks.Add(((int)_current._writer.BytesCommitted + _current._writer.BytesPending, tabs));
 
-    public static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, out bool isInDoubt)
+    public static byte[] Write<T>(
+        T value, JsonTypeInfo<T> json, bool hasOptionalFields, out bool isInDoubt, WrittenAs purpose = WrittenAs.Value)
     {
         try
         {
             // A computed member may read all rows of a collection, and every command would pay for that.
-            return Write(value, json, hasOptionalFields, omitsComputed: RowScopes.IsStoring, out isInDoubt);
+            return Write(value, json, purpose, hasOptionalFields, omitsComputed: RowScopes.IsStoring, out isInDoubt);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
-            return Write(value, json, hasOptionalFields, omitsComputed: true, out isInDoubt);
+            return Write(value, json, purpose, hasOptionalFields, omitsComputed: true, out isInDoubt);
         }
     }
 
     /// <summary>Writes all fields of a value, and nothing that is computed.</summary>
     public static byte[] WriteFields<T>(T value, JsonTypeInfo<T> json) =>
-        Write(value, json, hasOptionalFields: true, omitsComputed: true, out _);
+        Write(value, json, WrittenAs.Hash, hasOptionalFields: true, omitsComputed: true, out _);
 
-    private static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool hasOptionalFields, bool omitsComputed, out bool isInDoubt)
+    private static byte[] Write<T>(
+        T value, JsonTypeInfo<T> json, WrittenAs purpose, bool hasOptionalFields, bool omitsComputed, out bool isInDoubt)
     {
         var maxDepth = JsonContracts.MaxDepthOf(json.Options);
         var (outer, output) = (_current, _idle?._writer.Options.MaxDepth == maxDepth ? _idle : new JsonOutput(maxDepth));
-        (_current, _idle) = (output, null);
+        (_current, _idle, output._purpose) = (output, null, purpose);
         (output._hasOptionalFields, output._omitsComputed, output._isInDoubt) = (hasOptionalFields, omitsComputed, false);
         try
         {
@@ -100,4 +106,12 @@ internal sealed class JsonOutput
         marked.Write(json[copied..]);
         return marked.WrittenSpan.ToArray();
     }
+}
+
+/// <summary>What some JSON is written for.</summary>
+internal enum WrittenAs
+{
+    Value,
+    State,
+    Hash,
 }

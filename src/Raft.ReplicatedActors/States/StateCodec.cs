@@ -84,7 +84,10 @@ internal sealed class StateCodec : IStateCodec
 
     /// <inheritdoc/>
     public ulong? HashOf<T>(T value) => UserCode.OrDefault<ulong?>(() =>
-        XxHash3.HashToUInt64(_json is null ? Plain.Write(value).Span : JsonOutput.WriteFields(value, Contract<T>())));
+        XxHash3.HashToUInt64(_json is null ? Plain.Write(value).Span : WriteFields(value)));
+
+    /// <inheritdoc/>
+    public byte[] WriteFields<T>(T value) => JsonOutput.WriteFields(value, Contract<T>());
 
     /// <summary>Returns a stored value as this program writes it.</summary>
     public byte[] KnownOf<T>(UnknownMembers members) =>
@@ -127,7 +130,8 @@ internal sealed class StateCodec : IStateCodec
         bool isInDoubt;
         try
         {
-            written = JsonOutput.Write(value, (JsonTypeInfo<T>)graph.Contract, hasOptionalFields, out isInDoubt);
+            var purpose = isState ? WrittenAs.State : WrittenAs.Value;
+            written = JsonOutput.Write(value, (JsonTypeInfo<T>)graph.Contract, hasOptionalFields, out isInDoubt, purpose);
         }
         catch (Exception e) when (WriteFailures.Is(e))
         {

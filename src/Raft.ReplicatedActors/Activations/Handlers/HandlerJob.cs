@@ -340,8 +340,9 @@ internal abstract class HandlerJob(
     protected virtual void Load(ActorInstance instance, ActorRecord stored) => this.LoadState(instance.Actor, stored);
 
     protected ActorDefinitionException ChangedByQuery() => new(
-        $"{Kind.Name}.{Signature} is a query, and has changed the state, which would be lost: make it a command, work on a copy, "
-        + "or mark a member that only caches with [JsonIgnore].");
+        $"{Kind.Name}.{Signature} is a query, and has changed the state"
+        + (ChangedMember.Of(this, _actor!) is { } member ? $" at {member}" : "")
+        + ", which would be lost: make it a command, work on a copy, or mark a member that only caches with [JsonIgnore].");
 
     private async Task RunAsync(ActorInstance? instance)
     {

@@ -26,7 +26,7 @@ public sealed class ArgumentTests
     }
 
     [Fact]
-    public void It_takes_a_new_optional_parameter_only_with_its_default_value()
+    public void It_takes_a_new_optional_parameter_only_with_a_default_that_is_empty()
     {
         using var builds = new Builds<Old.Till, New.Till>();
 
@@ -34,10 +34,41 @@ public sealed class ArgumentTests
         Assert.Equal(5, Now(builds.Till.AskAsync(new New.Count())));
         Assert.All<New.Pay>(
             [
-                new(5, Notifies: false), new(5, Note: "a"), new(5, Limit: null), new(5) { Tags = ["a"] },
+                new(5, Notifies: true), new(5, Note: "a"), new(5, Limit: null), new(5) { Tags = ["a"] },
                 new(5) { Currency = "USD" },
             ],
             pay => Fails.With<ActorFailedException>("Pay has no", () => Now(builds.Till.AskAsync(pay))));
+    }
+
+    [Fact]
+    public void It_refuses_any_other_default_and_also_the_empty_value_then()
+    {
+        using var builds = new Builds<Old.Till, Dry.Till>();
+
+        Fails.With<ActorFailedException>(Lacks, () => Now(builds.Till.AskAsync(new Dry.Refund(100))));
+        Fails.With<ActorFailedException>(Lacks, () => Now(builds.Till.AskAsync(new Dry.Refund(100, IsDryRun: false))));
+        Fails.With<ActorFailedException>("Pay has no Mode", () => Now(builds.Till.AskAsync(new Dry.Pay(5))));
+        Fails.With<ActorFailedException>("Pay has no Mode", () => Now(builds.Till.AskAsync(new Dry.Pay(5) { Mode = null })));
+        Assert.Empty(builds.Leader.Machine.Actors);
+    }
+
+    [Fact]
+    public void A_result_whose_tuple_has_other_names_is_refused()
+    {
+        using var builds = new Builds<Old.Till, New.Till>();
+
+        Fails.With<ActorDefinitionException>(
+            "has stored Debit where it now has Credit", () => Now(builds.Till.AskAsync(new Sides())));
+        Fails.With<ActorDefinitionException>("has stored Debit where", () => Now(builds.Till.AskAsync(new AllSides())));
+        Assert.Equal((1, 2, null), Now(builds.Till.AskAsync(new Bounds())));
+    }
+
+    [Fact]
+    public void A_tuple_that_had_no_names_is_read_by_position()
+    {
+        using var builds = new Builds<Dry.Till, New.Till>();
+
+        Assert.Equal((1, 2, null), Now(builds.Till.AskAsync(new Sides())));
     }
 
     [Fact]
@@ -184,6 +215,13 @@ public sealed class ArgumentTests
         }
     }
 
+    /// <summary>Without the array, a caller in the same process would get the very value.</summary>
+    internal sealed record Sides : IQuery<(int, int, int[]?)>;
+
+    internal sealed record AllSides : IQuery<List<(int, int)>>;
+
+    internal sealed record Bounds : IQuery<(int, int, int[]?)>;
+
     internal static class Old
     {
         [StoredName("Refund")]
@@ -226,6 +264,12 @@ public sealed class ArgumentTests
             public Plan Handle(Rank rank) => Plan.Banned;
 
             public Summary Handle(Sum sum) => new(1);
+
+            public (int Debit, int Credit, int[]?) Handle(Sides sides) => (1, 2, null);
+
+            public List<(int Debit, int Credit)> Handle(AllSides sides) => [(1, 2)];
+
+            public (int Min, int Max, int[]?) Handle(Bounds bounds) => (1, 2, null);
         }
     }
 
@@ -235,12 +279,12 @@ public sealed class ArgumentTests
         internal sealed record Refund(int Amount, bool IsDryRun) : ICommand<int>;
 
         [StoredName("Pay")]
-        internal sealed record Pay(int Amount, bool Notifies = true, string? Note = null, int? Limit = 9, Plan Plan = Plan.Paid)
+        internal sealed record Pay(int Amount, bool Notifies = false, string? Note = null, int? Limit = 0, Plan Plan = default)
             : ICommand<int>
         {
             public string[] Tags { get; init; } = [];
 
-            public string Currency { get; init; } = "EUR";
+            public string Currency { get; init; } = "";
         }
 
         [StoredName("Count")]
@@ -272,7 +316,7 @@ public sealed class ArgumentTests
         {
             public int Handle(Refund refund) => refund.IsDryRun ? State : State += refund.Amount;
 
-            public int Handle(Pay pay) => pay is { Notifies: true, Limit: 9 } ? State += pay.Amount : 0;
+            public int Handle(Pay pay) => pay is { Notifies: false, Limit: 0 } ? State += pay.Amount : 0;
 
             public int Handle(Count count) => State;
 
@@ -282,10 +326,38 @@ public sealed class ArgumentTests
 
             public Summary Handle(Sum sum) => new(1, Returns: 2);
 
+            public (int Credit, int Debit, int[]?) Handle(Sides sides) => (2, 1, null);
+
+            public List<(int Credit, int Debit)> Handle(AllSides sides) => [(2, 1)];
+
+            public (int Min, int Max, int[]?) Handle(Bounds bounds) => (1, 2, null);
+
             public void Handle(Schedule schedule, ActorContext context) =>
                 context.Remind("refund", TimeSpan.FromMinutes(1), new Refund(100, IsDryRun: false));
 
             public void Handle(Send send, ActorContext context) => context.Emit(new Letter("ann", IsDraft: true));
+        }
+    }
+
+    internal static class Dry
+    {
+        [StoredName("Refund")]
+        internal sealed record Refund(int Amount, bool IsDryRun = true) : ICommand<int>;
+
+        [StoredName("Pay")]
+        internal sealed record Pay(int Amount) : ICommand<int>
+        {
+            public string? Mode { get; init; } = "dry";
+        }
+
+        [StoredName("Till")]
+        internal sealed class Till : ReplicatedActor<int>
+        {
+            public int Handle(Refund refund) => State;
+
+            public int Handle(Pay pay) => State;
+
+            public (int, int, int[]?) Handle(Sides sides) => (1, 2, null);
         }
     }
 

@@ -60,6 +60,14 @@ public sealed class DrawnMemberTests
     }
 
     [Fact]
+    public void It_is_also_found_if_a_helper_of_the_program_reads_the_clock()
+    {
+        Assert.Contains($"WithHelper.Year {Drawn}", Find<WithHelper>("{'Size':1}"));
+        Assert.Contains($"WithHelper.Part {Drawn}", Find<WithHelper>("{'Year':1}"));
+        Assert.Null(Find<WithHelper>("{'Year':1,'Part':null}"));
+    }
+
+    [Fact]
     public void Constant_initial_values_are_no_obstacle_and_neither_is_a_constructor_that_reading_does_not_run() =>
         Assert.Null(Find<Steady>("{'Size':1}"));
 
@@ -145,6 +153,21 @@ public sealed class DrawnMemberTests
         public DateOnly Day { get; set; } = DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().Date);
 
         public string Note { get; set; } = "";
+    }
+
+    internal sealed class WithHelper : Order
+    {
+        public int Year { get; set; } = ThisYear();
+
+        public WithDay? Part { get; set; } = new();
+
+        public int Limit { get; set; } = Factorial(3);
+
+        private static int ThisYear() => Today().Year;
+
+        private static DateTime Today() => TimeProvider.System.GetUtcNow().Date;
+
+        private static int Factorial(int of) => of == 0 ? 1 : of * Factorial(of - 1);
     }
 
     internal sealed class WithBucket : Order

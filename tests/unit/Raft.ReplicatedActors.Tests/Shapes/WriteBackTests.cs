@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -174,6 +175,24 @@ public sealed class WriteBackTests
         Fails.With<ActorFailedException>("upside down", () => stack.Change("bob", state => state.All.Push("a")));
         var migrated = stack.Deploy<Undo>(actors => actors.Migrate((Steps<List<string>> old) => new Undo { All = new(old.All) }));
         Assert.Equal("\"newest\"", migrated.Read("ann", state => state.All.Peek()));
+    }
+
+    [Fact]
+    public void A_list_that_becomes_a_set_is_held_if_its_order_would_change()
+    {
+        var first = new Things<Steps<List<string>>>();
+        first.Change("ann", state => state.All = ["b", "a"]);
+        first.Change("bob", state => state.All = ["a", "b"]);
+        first.Change("eve", state => state.All = ["a"]);
+
+        var sorted = first.Deploy<Steps<SortedSet<string>>>();
+        var hashed = first.Deploy<Hashed>();
+
+        Fails.With<ActorFailedException>("another order", () => sorted.Read("ann", state => state.All));
+        Assert.Equal("2", sorted.Read("bob", state => state.All.Count));
+        Fails.With<ActorFailedException>("lose its order", () => hashed.Read("bob", state => state.All));
+        Assert.Equal("1", hashed.Read("eve", state => state.All.Count));
+        Assert.Equal("\"b\"", first.Deploy<Steps<HashSet<string>>>().Read("ann", state => state.All.First()));
     }
 
     [Fact]
@@ -356,6 +375,11 @@ public sealed class WriteBackTests
 
             public bool MayShare { get; set; } = true;
         }
+    }
+
+    internal sealed class Hashed
+    {
+        public ImmutableHashSet<string> All { get; set; } = [];
     }
 
     internal sealed class Steps<T>
