@@ -74,8 +74,8 @@ internal sealed class CallGuard
     {
         if (_watchdog.Current is CommandContext { Entry: { } entry } context)
             FailedAt = $"It failed at {Describe(context)}." + (_canSkip
-                ? $" If that stops every node, all can skip it: set raft.skip-commands to {CommandId.Of(entry, _seed)} on each "
-                    + "(docs/operate/state-machine.md)."
+                ? " The last resort is that all nodes skip the command, which loses it even if it was acknowledged: "
+                    + $"set raft.skip-commands to {CommandId.Of(entry, _seed)} on each (docs/operate/state-machine.md)."
                 : "");
         _watchdog.Leave();
         _marker?.Dispose();

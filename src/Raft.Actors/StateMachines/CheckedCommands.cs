@@ -86,14 +86,14 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     public void OnRestored() => codec.SnapshotCodes = null;
 
     /// <summary>Reads a committed command, and returns false if it is to be skipped.</summary>
-    /// <exception cref="FormatException">Its leader could read it, and this build can't.</exception>
+    /// <exception cref="MisreadCommandException">Its leader could read it, and this build can't.</exception>
     public bool TryRead<T>(CommandContext context, ReadOnlyMemory<byte> command, out T typed)
     {
         _hasCommands = true;
         if (!_announced.IsEmpty && context.Term == _term)
         {
-            typed = codec.Read<T>(command, ReadAs.Stored, _codes);
-            return typed is not null ? true : throw new FormatException($"A {typeof(T).Name} would be read as null.");
+            typed = ReadChecked<T>(command);
+            return true;
         }
 
         var isRead = false;
@@ -114,6 +114,27 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
         return isRead;
     }
 
+    private T ReadChecked<T>(ReadOnlyMemory<byte> command)
+    {
+        try
+        {
+            return codec.Read<T>(command, ReadAs.Stored, _codes)
+                ?? throw new FormatException($"A {typeof(T).Name} would be read as null.");
+        }
+        catch (FormatException e)
+        {
+            throw new MisreadCommandException(e);
+        }
+    }
+
     private void Begin(Term term, ReadOnlyMemory<byte> announced) =>
         (_term, _announced, _codes) = (term, announced.ToArray(), JsonCodes.Parse(announced));
+}
+
+/// <summary>This build would misread a committed command. The message is that of the cause.</summary>
+internal sealed class MisreadCommandException(FormatException cause) : FormatException(cause.Message, cause)
+{
+    public const string Remedy =
+        "Nothing is lost: fix the type and start the node again, or start the former build and stop it in order before you "
+        + "deploy this one.";
 }

@@ -114,7 +114,8 @@ internal sealed class ExactCodec(IRaftCodec plain) : IRaftCodec
         // An initializer such as Guid.NewGuid() would give each replica another value.
         if (why is null && comparison.HasNewData && new JsonComparison(ReadAs.Extensible, JsonCodes.Unknown)
             .Find(contract, written, plain.Write(plain.Read<T>(new ReadOnlySequence<byte>(bytes)))) is { } unsteady)
-            why = $"it lacks a member whose initial value is not always the same, so {unsteady}";
+            why = $"it lacks a member whose initial value is not always the same, so {unsteady.Split(" (")[0]} (give that member "
+                + "a constant initial value, and let the sender set it)";
         if (why is not null) throw new FormatException($"{JsonComparison.NameOf(typeof(T))} would be misread: {why}.");
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ReplayCheck(ApplyMarker marker, ReplicaHashes hashes)
         if (ResultsAt(entry) is { } now && now != former && now with { Hash = former.Hash } == former)
             throw new InvalidOperationException(
                 $"the commands up to entry {entry.Index} have given other results than before this start. If Apply has changed, "
-                + "start the former build, and stop it in order before you deploy this one. To accept the new results, raise "
+                + "give old commands their former meaning, and add a command for the new one. To accept the new results, raise "
                 + "raft.comparison-version (docs/operate/state-machine.md)");
         _former = null;
     }

@@ -177,8 +177,8 @@ internal sealed class Differences(bool keepsIdentity, bool hasOptionalFields = f
         if (isCompared || !keepsIdentity || !(matters || first.Matters)) return null;
         var remedy = type?.Json.Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles
             ? "ReferenceHandler.Preserve does not cover it; use a List<T> or a class with setters, or store a copy."
-            : "keep it in one place and its key in the other, store a copy, make it immutable, or set ReferenceHandler.Preserve "
-                + "in the codec's options.";
+            : "keep it in one place and its key in the other, store a copy, make it immutable, or, for actors, set "
+                + "ReferenceHandler.Preserve in the codec's options.";
         return $"{first.Path} and {path} are the same object, but would be two once stored: {remedy}";
     }
 

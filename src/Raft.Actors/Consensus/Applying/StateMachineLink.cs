@@ -368,6 +368,9 @@ internal sealed class StateMachineLink(
 
     /// <summary>The reason to halt a node whose state machine has stopped, or to restart it.</summary>
     public Exception Failure() => _failure is StateLostException lost ? lost : new NodeHaltedException(
-        $"the state machine failed: {_failure?.Message ?? "it stopped"}. Fix the state machine and start the node again."
+        $"the state machine failed: {_failure?.Message.TrimEnd('.') ?? "it stopped"}. "
+        + (_failure is MisreadCommandException
+            ? MisreadCommandException.Remedy
+            : "Fix the state machine and start the node again.")
         + (integrity.Guards.Calls.FailedAt is { } command ? $" {command}" : ""));
 }

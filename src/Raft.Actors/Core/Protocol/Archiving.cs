@@ -53,6 +53,9 @@ internal sealed record CommitPosition(NodeId NodeId, ClusterId Cluster, Term Ter
 
     /// <summary>In a signed log: the leader's word that <see cref="Last"/> is committed.</summary>
     public SignedHead? Receipt { get; init; }
+
+    /// <summary>Identifies the code of a program's typed state machine; 0 for any other.</summary>
+    public ulong ApplyBuild { get; init; }
 }
 
 /// <summary>

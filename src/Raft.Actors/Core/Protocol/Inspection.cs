@@ -105,6 +105,9 @@ public sealed record NodeStatus(
     /// </summary>
     public string? SnapshotProblem { get; init; }
 
+    /// <summary>Whether that problem is in the state machine, so that it does not end by itself.</summary>
+    internal bool HasUnwritableState => SnapshotProblem?.Contains("could not write a snapshot", StringComparison.Ordinal) == true;
+
     /// <summary>Why the node's disk accepts no commands, as a clause such as "its disk is full"; null while it works.</summary>
     public string? WhyReadOnly { get; init; }
 

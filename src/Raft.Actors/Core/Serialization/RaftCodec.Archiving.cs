@@ -42,6 +42,7 @@ internal static partial class RaftCodec
         Voters = { m.Voters.Select(ToProto) },
         Outgoing = { m.Outgoing.Select(ToProto) },
         Receipt = ToProto(m.Receipt),
+        ApplyBuild = m.ApplyBuild,
     };
 
     private static CommitPosition FromProto(CommitPositionMessage p) =>
@@ -56,6 +57,7 @@ internal static partial class RaftCodec
             Voters = Map(p.Voters, Incarnation),
             Outgoing = Map(p.Outgoing, Incarnation),
             Receipt = FromProto(p.Receipt),
+            ApplyBuild = p.ApplyBuild,
         };
 
     private static ReadCommittedMessage ToProto(ReadCommitted m) =>

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Text;
 using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.GroupStates;
@@ -40,6 +42,12 @@ internal sealed record Capabilities
     /// <summary>Identifies the build, if only replicas of one build can compare that capture; otherwise 0.</summary>
     public ulong Build { get; init; }
 
+    /// <summary>Whether the library writes and hashes the state, each in one step.</summary>
+    public bool HasTypedState => Build != 0;
+
+    /// <inheritdoc cref="CommitPosition.ApplyBuild"/>
+    public ulong ApplyBuild { get; private init; }
+
     /// <summary>Whether release 0.4 stores the same state in other bytes, so that its hash of the state differs.</summary>
     public Func<bool>? HasNewLayout { get; init; }
 
@@ -62,10 +70,21 @@ internal sealed record Capabilities
     {
         var own = (machine as IHasCapabilities)?.Capabilities
             ?? new Capabilities { Commands = (machine as IHasCodec)?.Commands };
+        if (own.Commands is not null && machine.GetType().Assembly != typeof(Capabilities).Assembly)
+            own = own with { ApplyBuild = BuildOf(machine.GetType(), own.Build) };
         if (machine is StoredStateMachine stored) own = own with { Stored = stored.State };
         if (machine is ICanonicalStateMachine)
             own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine), Build = 0 };
         return own with { Sized = machine as ISizedStateMachine, Deciding = machine as IDecidingStateMachine };
+    }
+
+    /// <summary>Hashes the modules of a class, of its base classes and of their type arguments. Never 0.</summary>
+    private static ulong BuildOf(Type machine, ulong ofState)
+    {
+        List<Type> types = [];
+        for (var type = machine; type is not null; type = type.BaseType) types.AddRange([type, .. type.GenericTypeArguments]);
+        var names = types.Where(type => !JsonCodes.IsOfDotNet(type)).Select(type => $"{type} {type.Module.ModuleVersionId}");
+        return XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(string.Join('\n', names)), (long)ofState) | 1;
     }
 }
 

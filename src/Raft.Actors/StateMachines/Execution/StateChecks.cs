@@ -39,6 +39,13 @@ internal sealed class StateChecks(
     /// <summary>Whether the state machine wants its state hashed after the entry that it has just applied.</summary>
     public bool IsWanted(LogIndex applied) => machine.ComparesAt?.Invoke() == applied;
 
+    /// <summary>
+    /// Whether a typed state is hashed after an entry, because that begins the last term of its batch. After a deploy, a replica
+    /// that was behind has applied old commands with the new code, and must not serve or lead until the next interval.
+    /// </summary>
+    public bool IsDueAfter(LogEntry entry, LogEntry last) => machine.HasTypedState && _interval > TimeSpan.Zero
+        && entry is { Kind: EntryKind.NoOp, Command.IsEmpty: false } && entry.Term == last.Term;
+
     public void Begin(LogIndex lastApplied)
     {
         End();
@@ -49,7 +56,10 @@ internal sealed class StateChecks(
             if (isOfRows) state.Dispose();
             _current = isOfRows ? new RowCheck(lastApplied, machine.Stored!) : new StateCheck(lastApplied, state, partBytes);
             _isOfOtherKind = machine.HasNewLayout?.Invoke() == true;
-            actor.Tell(_current);
+
+            // A snapshot must not overtake a hash that is already computed.
+            if (!machine.HasTypedState) actor.Tell(_current);
+            else Continue(_current);
         });
     }
 

@@ -37,6 +37,7 @@ internal sealed class StateMachineActor(
     private readonly GroupState _state =
         new(machine, group, changes, guards, capabilities.Stored?.Tables) { Skipping = capabilities.Skipping };
     private readonly StateChecks _checks = new(capabilities, guards, partBytes, Context.Self, Context.GetLogger());
+    private readonly SnapshotTrials? _trials = capabilities.HasTypedState ? new(machine) : null;
     private LogIndex _lastApplied = LogIndex.Zero;
     private SnapshotWriting? _writing;
     private StateRestoring? _restoring;
@@ -126,7 +127,8 @@ internal sealed class StateMachineActor(
             var span = isAwaited ? telemetry.Span("raft.apply", ActivityKind.Internal, waiting.Current.Accepted.Parent) : null;
             var reply = Apply(entry, apply.HasDiverged);
             Spans.End(span);
-            if (_writing is null && _checks.IsWanted(_lastApplied)) _checks.Begin(_lastApplied);
+            if ((_writing is null && _checks.IsWanted(_lastApplied)) || _checks.IsDueAfter(entry, apply.Entries[^1]))
+                _checks.Begin(_lastApplied);
             if (!isAwaited || reply is null) continue;
             replies.Add(waiting.Current.Client, reply with { RequestId = waiting.Current.RequestId });
             isWaiting = waiting.MoveNext();
@@ -144,7 +146,8 @@ internal sealed class StateMachineActor(
         replies.Send();
         changes.Announce();
         KeepSkips();
-        if (capabilities.Commands?.TakeSnapshotWish() == true) Context.Parent.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
+        if (capabilities.Commands?.TakeSnapshotWish() == true || _trials?.FailsAfter(apply.Entries) == true)
+            Context.Parent.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);
         _waitsForEffects = null;

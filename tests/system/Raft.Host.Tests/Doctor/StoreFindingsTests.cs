@@ -37,6 +37,11 @@ public sealed class StoreFindingsTests
     }
 
     [Fact]
+    public void A_state_that_can_not_be_written_is_a_problem() => Expect(
+        SnapshotRule.Check(Healthy.With(N2, s => s with { SnapshotProblem = "n2 could not write a snapshot: State.All." })),
+        Severity.Problem, N2, "State.All", "Nothing is lost");
+
+    [Fact]
     public void A_library_that_does_not_load_is_named() => Expect(
         StoreRule.Check(Healthy.Diagnosed(N3, d => d with { Stores = new("RocksDB is missing", 0, 0, "") })),
         Severity.Warning, N3, "n3 can't use state stores, because RocksDB is missing", "supported platform");

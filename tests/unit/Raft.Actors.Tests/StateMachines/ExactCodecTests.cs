@@ -52,7 +52,7 @@ public sealed class ExactCodecTests
 
     [Fact]
     public void A_new_member_with_a_random_initial_value_is_refused() =>
-        Assert.Contains("is not always the same, so Ticket.Id", Refusal<Ticket>("{}"), StringComparison.Ordinal);
+        Assert.Matches("is not always the same, so Ticket.Id .*give that member a constant initial value", Refusal<Ticket>("{}"));
 
     [Fact]
     public void A_request_with_an_unknown_member_of_an_enum_is_refused()

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines;
 
@@ -72,13 +73,37 @@ public sealed class DifferingReplicasTests : IDisposable
         Assert.StartsWith("Replicas have diverged. The states of n", alarm);
     }
 
-    private Task<Service[]> StartAllAsync(TempFolder root, params string[] settings) => Task.WhenAll(Names.Select(name =>
+    [Fact]
+    public async Task A_replica_that_applies_a_missed_command_with_a_new_rule_is_outvoted_when_a_term_begins()
+    {
+        var nodes = await Task.WhenAll(Names.Select(name => StartAsync(_former, name, "old")));
+        await using (Service n1 = nodes[0], n2 = nodes[1])
+        {
+            await using (var n3 = nodes[2]) await n3.Get<IRaftClient<Voucher>>().ProposeAsync("keep");
+            await n1.Get<IRaftClient<Voucher>>().ProposeAsync("hide");
+            await Eventually.TrueAsync(async () => (await n1.Get<RaftGroup>().GetClusterAsync(TimeSpan.FromSeconds(1)))
+                .Select(node => node.Status).OfType<NodeStatus>().ToArray() is [var one, var other]
+                && one.LastApplied == other.LastApplied);
+        }
+
+        nodes = await Task.WhenAll(Names.Select(name => StartAsync(_former, name, "new")));
+        await using Service first = nodes[0], second = nodes[1], third = nodes[2];
+
+        await Eventually.TrueAsync(async () =>
+            (await third.Get<RaftGroup>().GetStatusAsync(TimeSpan.FromSeconds(5))).HasDiverged);
+        Assert.Equal("old", await third.Get<IRaftClient<Voucher>>().QueryAsync(0));
+    }
+
+    private Task<Service[]> StartAllAsync(TempFolder root, params string[] settings) =>
+        Task.WhenAll(Names.Select(name => StartAsync(root, name, side: name, settings)));
+
+    private Task<Service> StartAsync(TempFolder root, string name, string side, params string[] settings)
     {
         var members = string.Join(',', Names.Select((member, i) => $"{member}=127.0.0.1:{_port + i}"));
         var builder = Service.Builder(root, "Production", [$"NodeId={name}", $"Members={members}", .. settings]);
-        builder.Services.AddSingleton(new Dice(name));
+        builder.Services.AddSingleton(new Dice(side));
         return Service.StartAsync(builder.UseRaft(raft => raft.AddStateMachine<Voucher>("vouchers")).Build());
-    }));
+    }
 
     /// <summary>Like a package's source of random values, it differs between the nodes, and no analyzer sees that.</summary>
     public sealed record Dice(string Side);

@@ -32,7 +32,10 @@ public sealed class StateMachineChangeTests : IDisposable
             await Eventually.TrueAsync(async () =>
                 await Record.ExceptionAsync(() => second.Get<RaftGroup>().GetStatusAsync(TimeSpan.FromSeconds(5)))
                     is NodeDownException { Down: var down }
-                && down.Reason.Contains("Renamed.Amount has a value", StringComparison.Ordinal));
+                && down.Reason.Contains("Renamed.Amount has a value", StringComparison.Ordinal)
+                && down.Reason.Split("The last resort") is [var remedies, var skip]
+                && remedies.Contains("). Nothing is lost: fix the type", StringComparison.Ordinal)
+                && skip.Contains("loses it even if it was acknowledged", StringComparison.Ordinal));
         }
 
         await using var third = await StartAsync<Ledger<Mended>>();
@@ -62,6 +65,20 @@ public sealed class StateMachineChangeTests : IDisposable
         Assert.StartsWith("The command was applied, but", result.Message, StringComparison.Ordinal);
         Assert.All([result.Message, answer.Message], why => Assert.Contains("Denied", why, StringComparison.Ordinal));
         Assert.Equal(new Verdict(1), await gate.QueryAsync(0));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_state_that_can_not_be_stored_is_named_after_its_first_command_and_keeps_serving()
+    {
+        await using var service = await StartAsync<Twice>();
+        await service.Get<IRaftClient<Twice>>().ProposeAsync(1);
+
+        string? problem = null;
+        await Eventually.TrueAsync(async () =>
+            (problem = (await service.Get<RaftGroup>().GetStatusAsync(TimeSpan.FromSeconds(5))).SnapshotProblem) is not null);
+
+        Assert.Contains("State[0] and State[1] are the same object", problem, StringComparison.Ordinal);
+        Assert.Equal(4, await service.Get<IRaftClient<Twice>>().ProposeAsync(1));
     }
 
     [Fact]
@@ -135,6 +152,18 @@ public sealed class StateMachineChangeTests : IDisposable
         protected override Verdict Apply(CommandContext context, int command) => new Denied(State += command);
 
         protected override Verdict Query(int query) => query == 0 ? new Verdict(State) : new Denied(State);
+    }
+
+    public sealed class Twice : RaftStateMachine<List<List<int>>, int, int, int, int>
+    {
+        protected override int Apply(CommandContext context, int command)
+        {
+            List<int> shared = [command];
+            State.AddRange([shared, shared]);
+            return State.Count;
+        }
+
+        protected override int Query(int query) => State.Count;
     }
 
     [FormerMember("Amount")]

@@ -9,8 +9,12 @@ internal static class SegmentHeaders
     public static IEnumerable<BaseSet> BaseSets(this SegmentHeader header) =>
         new[] { header.Current, header.Next }.OfType<BaseSet>();
 
-    public static IEnumerable<ArchivedGroup> LackedBy(this SegmentHeader header, BaseSet set) =>
-        header.Groups.ExceptBy(set.Bases.Select(one => one.Group), group => group.Id);
+    /// <summary>Returns the groups that have no base, or one from before the build that leads them.</summary>
+    public static IEnumerable<ArchivedGroup> LackedBy(this SegmentHeader header, BaseSet set)
+    {
+        var bases = set.Bases.ToDictionary(one => one.Group, one => one.Index);
+        return header.Groups.Where(group => !bases.TryGetValue(group.Id, out var index) || index < group.BuildFrom);
+    }
 
     /// <exception cref="InvalidDataException">The stream does not begin with this base.</exception>
     public static async Task<SnapshotBytes> ReadHeaderAsync(this ArchivedBase expected, Stream content, CancellationToken stop)

@@ -56,7 +56,8 @@ internal sealed class BaseUploader(IArchivedService service, ArchiveState state,
 
     private bool IsWanted((int History, long Generation, string Group) key) => state.End is var (history, header)
         && history.Number == key.History
-        && header.BaseSets().Any(set => set.Generation == key.Generation && set.Bases.All(one => one.Group != key.Group));
+        && header.BaseSets().Any(set => set.Generation == key.Generation
+            && (set.Bases.All(one => one.Group != key.Group) || header.LackedBy(set).Any(group => group.Id == key.Group)));
 
     /// <summary>This process's replica needs no network. After a failure, the voters take turns.</summary>
     private async Task<RaftBackup> OpenAsync(GroupCut source, ArchivedGroup log, CancellationToken stop)

@@ -90,6 +90,8 @@ internal sealed class SegmentDraft
             var (group, known) = (now.Identity(), former.GetValueOrDefault(now.Id));
             group.Last = known?.Last ?? RaftCodec.ToProto(now.Last);
             (group.PointIndex, group.BaseFrom) = (known?.PointIndex ?? 0, known?.BaseFrom ?? group.Last.Index);
+            (group.Build, group.BuildFrom) = (known?.Build ?? now.Leader.ApplyBuild, known?.BuildFrom ?? 0);
+            if (now.Leader.ApplyBuild is not 0 and var build && build != group.Build) OnNewBuild(group, build, now.Last);
             if (known is null) Begun.Add(now.Id);
             else group.Tail.Add(known.Tail);
             if (known?.Voters.Equals(group.Voters) != true) IsAwaited = true;
@@ -141,6 +143,8 @@ internal sealed class SegmentDraft
         {
             foreach (var found in Header.LackedBy(set).Select(group => find(set, group)).OfType<ArchivedBase>().ToArray())
             {
+                // Earlier points keep the former base. An idle group needs a new point, too.
+                Header.IsBehind |= set.Bases.Remove(set.Bases.FirstOrDefault(one => one.Group == found.Group) ?? found);
                 set.Bases.Add(found);
                 IsAwaited = true;
             }
@@ -188,7 +192,14 @@ internal sealed class SegmentDraft
     private void BeginGeneration()
     {
         (Header.Next, Header.LogBytes, IsAwaited) = (new BaseSet { Generation = Header.Number }, 0, true);
-        foreach (var group in Header.Groups) group.BaseFrom = group.Last.Index;
+        foreach (var group in Header.Groups) group.BaseFrom = Math.Max(group.Last.Index, group.BuildFrom);
+    }
+
+    /// <summary>A restore would apply the former build's commands with the new Apply, so a base must cover them.</summary>
+    private void OnNewBuild(ArchivedGroup group, ulong build, LogPoint last)
+    {
+        (group.Build, group.BuildFrom, IsAwaited) = (build, last.Index.Value, true);
+        group.BaseFrom = Math.Max(group.BaseFrom, group.BuildFrom);
     }
 
     private void AddPoint(ServiceCut cut)

@@ -25,6 +25,8 @@ internal sealed class FakeService(FakeStorage storage, string letters)
     /// <summary>Commands that are committed between the last cut and a snapshot.</summary>
     public string OnlyInSnapshot { get; init; } = "";
 
+    public ulong Build { get; set; }
+
     public ArchiveTags Tags { get; init; } = new();
 
     public RaftBackupOptions Options { get; } = new();
@@ -120,6 +122,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
                 return new CommitPosition(Self, Cluster, Term, PointAt(Letters.Length))
                 {
                     IsArchived = true,
+                    ApplyBuild = Build,
                     Voters = [new Incarnation(Self, Journal: 7)],
                     Tags = Tags.Add(get.Tags),
                 };
