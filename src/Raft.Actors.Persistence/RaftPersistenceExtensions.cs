@@ -8,6 +8,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
 using Raft.Actors.Persistence.Clients;
+using Raft.Actors.Persistence.Plugins;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.State;
 using Raft.Actors.Protocol;
@@ -38,6 +39,9 @@ public static class RaftPersistenceExtensions
             throw new RaftConfigurationException($"WithRaftPersistence: Groups is {options.Groups}; use 1 to {MaxGroups}.");
         if (builder.Configuration.GetOrElse(Config.Empty).HasPath($"{PersistenceGroups.Journal}.groups"))
             throw new RaftConfigurationException("WithRaftPersistence is called twice; call it once.");
+        var store = builder.Configuration.GetOrElse(Config.Empty).GetString("akka.persistence.snapshot-store.plugin");
+        if (store is null or "" or PersistenceGroups.SnapshotStore) store = FormerPlugins.LocalStore;
+        builder.AddSetup(new FormerPlugins(store, options.IgnoreFormerEvents));
         builder.WithJournal(new Plugin(), options.Journal)
             .AddHocon($"{PersistenceGroups.Journal}.groups = {options.Groups}", HoconAddMode.Prepend)
             .AddHocon(Plugin.Defaults, HoconAddMode.Append)

@@ -23,4 +23,10 @@ public sealed class RaftPersistenceOptions
     /// <c>akka.persistence.snapshot-store.raft</c> as its plugins.
     /// </summary>
     public bool IsDefaultPlugin { get; set; } = true;
+
+    /// <summary>
+    /// Chooses by persistence id the actors that go on with only what the Raft journal has of them. By default an actor fails to
+    /// recover if the journal of its node has other events of it. Those stay where they are, and imports pass over them.
+    /// </summary>
+    public Func<string, bool> IgnoreFormerEvents { get; set; } = _ => false;
 }

@@ -5,6 +5,7 @@ using Akka.Persistence;
 using Akka.Persistence.Sql.Journal;
 using Raft.Actors.Events;
 using Raft.Actors.Inspection;
+using Raft.Actors.Nodes;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
@@ -76,6 +77,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
     /// <summary>Takes writes from Akka.Persistence's own path, as the SQLite journal does.</summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (ReservedJournal.TryRefuse(Context.System, message)) return true;
         if (message is WriteMessages request && IsOfNode(request))
         {
             _writes.Add(request, PreparePersistentBatch(request.Messages));

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Nodes;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Sqlite;
@@ -82,6 +83,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (ReservedJournal.TryRefuse(Context.System, message)) return true;
         if (!_isDirect) return base.AroundReceive(receive, message);
         switch (message)
         {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using Raft.Actors.Persistence.Clients;
+using Raft.Actors.Persistence.Plugins;
 using Raft.Actors.Persistence.Protocol;
 
 namespace Raft.Actors.Persistence.Import;

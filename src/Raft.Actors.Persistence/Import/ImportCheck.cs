@@ -16,7 +16,6 @@ internal sealed class ImportCheck(
     public async Task RunAsync(
         IEnumerable<string> ids, IAsyncEnumerable<EventEnvelope[]> pages, CopiedActors actors, CancellationToken token)
     {
-        foreach (var id in ids) Meet(id, last: null);
         progress.Begin("listed", total: 0, "events");
         await foreach (var page in pages.ConfigureAwait(false))
         {
@@ -25,6 +24,8 @@ internal sealed class ImportCheck(
             progress.Add(page.Length);
         }
 
+        // Only now is it known which of them are the logs of nodes.
+        foreach (var id in ids.Where(id => !_listed.ContainsKey(id))) Meet(id, last: null);
         progress.Begin("checked", _listed.Count, "actors");
         await actors.ForEachAsync(_listed.Keys, SurveyAsync).ConfigureAwait(false);
         await room.RequireAsync(token).ConfigureAwait(false);
@@ -53,6 +54,7 @@ internal sealed class ImportCheck(
             highest = page.Highest;
         }
 
+        await source.RequireSnapshotAsync(actor.Id).ConfigureAwait(false);
         var snapshot = await snapshots.MeasureAsync(actor).ConfigureAwait(false);
         room.Add(actor.Id, snapshot ?? 0);
         survey.IsWhole = actor.Highest == 0 && highest > 0 && survey.Last == highest;

@@ -40,6 +40,23 @@ public sealed class RaftPersistenceImport
 
     internal ImportLimits Limits { get; set; } = ImportLimits.Default;
 
+    /// <summary>Returns why an actor can't be copied if no snapshot covers its deleted events; null if it can.</summary>
+    internal Func<string, Exception?>? MissingSnapshot { get; init; }
+
+    /// <summary>
+    /// Imports what the application's actors have stored in this node's SQLite or PostgreSQL journal, and their snapshots from
+    /// the store that was the default: <c>snapshots</c> in the working directory, unless you have configured another. Run it
+    /// once, before those actors start. If it is interrupted, run it again: it continues.
+    /// </summary>
+    /// <param name="system">The node's ActorSystem.</param>
+    /// <param name="withoutSnapshot">The actors that need no snapshot from that store: they have none, or one in Raft.</param>
+    /// <param name="cancellationToken">Interrupts the import.</param>
+    /// <returns>The number of events that this run has copied.</returns>
+    /// <exception cref="InvalidOperationException">There is no room, or the copy would not be exact.</exception>
+    public static Task<long> FromNodeJournalAsync(
+        ActorSystem system, IEnumerable<string>? withoutSnapshot = null, CancellationToken cancellationToken = default) =>
+        NodeJournalImport.Of(system, withoutSnapshot ?? []).RunAsync(system, cancellationToken);
+
     /// <summary>
     /// Runs the import, in one process. No persistent actor may run on the Raft journal until it has succeeded, nor on the other
     /// one without <see cref="Cutover"/>. If it is interrupted, run it again: it continues.
@@ -56,13 +73,17 @@ public sealed class RaftPersistenceImport
         var reader = SourceSystem.Start(system, Journal, query);
         try
         {
-            var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
-            var events = await query.OpenAsync(reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
+            var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken)
+            {
+                MissingSnapshot = MissingSnapshot,
+            };
+            var events = new WantedEvents(
+                system, await query.OpenAsync(reader, source).WaitAsync(cancellationToken).ConfigureAwait(false));
             using var run = new ImportRun(
                 (ExtendedActorSystem)system, source, events, AllowSerialization, Limits, cancellationToken);
-            await run.CheckAsync(PersistenceIds).ConfigureAwait(false);
-            await run.FinishAsync(Cutover is null ? [] : await run.CatchUpAsync(Cutover).ConfigureAwait(false))
-                .ConfigureAwait(false);
+            await run.CheckAsync(PersistenceIds.Where(events.Includes)).ConfigureAwait(false);
+            var summaries = Cutover is null ? [] : await run.CatchUpAsync(Cutover).ConfigureAwait(false);
+            await run.FinishAsync(summaries.Where(summary => events.Includes(summary.PersistenceId))).ConfigureAwait(false);
             return run.Copied;
         }
         finally

@@ -21,6 +21,7 @@ internal sealed class SnapshotCopy(SourcePlugins source, StoredForms forms, Canc
     {
         if (!source.HasSnapshots) return;
         var wanted = isKnownAbsent ? null : await WantedAsync(actor).ConfigureAwait(false);
+        if (wanted is null && source.IsWithoutSnapshot(actor.Id)) return;
         var hash = wanted is null ? 0 : XxHash3.HashToUInt64(wanted.ToByteArray()) | 1;
         if (hash == actor.Snapshot) return;
         var present = await PresentAsync(actor, wanted).ConfigureAwait(false);
@@ -54,7 +55,7 @@ internal sealed class SnapshotCopy(SourcePlugins source, StoredForms forms, Canc
         var isCopy = present.IsImported
             ? wanted is not null || actor.Highest > 0 || actor.Snapshot is not null
             : row.Number == wanted?.SequenceNr && present.Timestamp == wanted.Snapshot.Timestamp;
-        return isCopy ? row : throw source.Foreign(actor.Id, "snapshots");
+        return isCopy ? row : throw source.ForeignSnapshots(actor.Id, hasOwn: wanted is not null);
     }
 
     private Task DeleteAsync(CopiedActor actor, long from, long to) =>

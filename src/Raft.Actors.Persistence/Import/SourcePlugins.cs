@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Persistence.Plugins;
 
 namespace Raft.Actors.Persistence.Import;
 
@@ -8,8 +9,6 @@ internal sealed class SourcePlugins(ActorSystem system, string journal, string? 
 {
     public const int EventsAtOnce = 500;
 
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(5);
-
     private readonly IActorRef _journal = Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(journal);
     private readonly IActorRef? _snapshots =
         snapshotStore is null ? null : Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(snapshotStore);
@@ -17,20 +16,22 @@ internal sealed class SourcePlugins(ActorSystem system, string journal, string? 
     public string Name => journal;
     public bool HasSnapshots => _snapshots is not null;
 
+    /// <inheritdoc cref="RaftPersistenceImport.MissingSnapshot"/>
+    public Func<string, Exception?>? MissingSnapshot { get; init; }
+
+    /// <summary>Returns whether the caller has said that the store need not have a snapshot of an actor.</summary>
+    public bool IsWithoutSnapshot(string persistenceId) => MissingSnapshot is not null && MissingSnapshot(persistenceId) is null;
+
     /// <summary>The highest sequence number is reliable only if it is at least <paramref name="from"/>.</summary>
-    public async Task<Replay> ReplayAsync(string persistenceId, long from, long to, long max)
+    public Task<Replay> ReplayAsync(string persistenceId, long from, long to, long max) =>
+        Replay.ReadAsync(system, _journal, persistenceId, (from, to, max), token);
+
+    public async Task RequireSnapshotAsync(string persistenceId)
     {
-        var done = new TaskCompletionSource<Replay>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var reader = system.ActorOf(Props.Create(() => new Reader(done)));
-        try
-        {
-            _journal.Tell(new ReplayMessages(from, to, max, persistenceId, reader), reader);
-            return await done.Task.WaitAsync(AnswerTimeout, token).ConfigureAwait(false);
-        }
-        finally
-        {
-            system.Stop(reader);
-        }
+        if (MissingSnapshot is null) return;
+        var covered = (await NewestSnapshotAsync(persistenceId).ConfigureAwait(false))?.Metadata.SequenceNr ?? 0;
+        var (deletedTo, _) = await RangeAsync(persistenceId).ConfigureAwait(false);
+        if (covered < deletedTo && MissingSnapshot(persistenceId) is { } refusal) throw refusal;
     }
 
     /// <summary>Returns the sequence number before an actor's first event, and its highest one.</summary>
@@ -55,7 +56,7 @@ internal sealed class SourcePlugins(ActorSystem system, string journal, string? 
     {
         if (_snapshots is null) return null;
         var load = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue);
-        var answer = await _snapshots.Ask(load, AnswerTimeout, token).ConfigureAwait(false);
+        var answer = await _snapshots.Ask(load, Replay.AnswerTimeout, token).ConfigureAwait(false);
         return answer is LoadSnapshotResult result ? result.Snapshot : throw new InvalidOperationException(
             $"The snapshot of {persistenceId} can't be read.", (answer as LoadSnapshotFailed)?.Cause);
     }
@@ -64,23 +65,12 @@ internal sealed class SourcePlugins(ActorSystem system, string journal, string? 
         $"{Name} has events of {id} that its query did not list. Stop all that writes to it, and run the import again.");
 
     public InvalidOperationException Foreign(string id, string what) => new(
-        $"{id} has {what} in the Raft journal that are not in {Name}, so its two histories can't be joined.");
+        $"{id} has {what} in the Raft journal that are not in {Name}, so its two histories can't be joined. "
+        + ReplacedJournal.HowToIgnore(id));
 
-    private sealed class Reader(TaskCompletionSource<Replay> done) : UntypedActor
-    {
-        private readonly List<IPersistentRepresentation> _events = [];
-
-        protected override void OnReceive(object message)
-        {
-            switch (message)
-            {
-                case ReplayedMessage replayed: _events.Add(replayed.Persistent); break;
-                case RecoverySuccess success: done.TrySetResult(new Replay(_events, success.HighestSequenceNr)); break;
-                case ReplayMessagesFailure failure: done.TrySetException(failure.Cause); break;
-            }
-        }
-    }
+    /// <summary>An actor of the node's journal may have had Raft as its snapshot store.</summary>
+    public InvalidOperationException ForeignSnapshots(string id, bool hasOwn) => MissingSnapshot is null || hasOwn
+        ? Foreign(id, "snapshots")
+        : new($"{id} has events in {Name} and snapshots in the Raft journal. If they belong together, name it in "
+            + $"withoutSnapshot. {ReplacedJournal.HowToIgnore(id)}");
 }
-
-/// <summary>Events of an actor, and its highest sequence number.</summary>
-internal sealed record Replay(List<IPersistentRepresentation> Events, long Highest);

@@ -16,17 +16,18 @@ internal sealed class SourceQuery
     private const string Queries = "akka.persistence.query.journal";
 
     private readonly ActorSystem _application;
-    private readonly ICurrentAllEventsQuery _given;
+    private readonly ICurrentAllEventsQuery? _given;
     private readonly string _journal;
     private readonly string? _plugin;
 
+    /// <summary>Without <paramref name="given"/>, the read journal is that of Akka.Persistence.Sql.</summary>
     /// <exception cref="InvalidOperationException">Adapters may hide events from it.</exception>
-    public SourceQuery(ActorSystem application, ICurrentAllEventsQuery given, string journal)
+    public SourceQuery(ActorSystem application, ICurrentAllEventsQuery? given, string journal)
     {
         (_application, _given, _journal) = (application, given, journal);
         var config = application.Settings.Config;
-        _plugin = (config.GetConfig(Queries) ?? Config.Empty).AsEnumerable().Where(section => section.Value.IsObject())
-            .Select(section => $"{Queries}.{section.Key}").FirstOrDefault(IsGiven);
+        _plugin = given is null ? NodeJournalImport.Query : (config.GetConfig(Queries) ?? Config.Empty).AsEnumerable()
+            .Where(section => section.Value.IsObject()).Select(section => $"{Queries}.{section.Key}").FirstOrDefault(IsGiven);
         if (_plugin is null && config.GetConfig($"{journal}.event-adapter-bindings")?.AsEnumerable().Any() == true)
             throw new InvalidOperationException(
                 $"{journal} has event adapters, which may hide events from its query. Give them only to the Raft journal.");
@@ -43,12 +44,13 @@ internal sealed class SourceQuery
           refresh-interval = 50ms
           max-buffer-size = 2000
         }
+        {{(_given is null ? NodeJournalImport.QuerySettings(_application, _journal) : "")}}
         """;
 
     public async Task<ICurrentAllEventsQuery> OpenAsync(ActorSystem reader, SourcePlugins source)
     {
-        if (_plugin is null) return _given;
-        if (_application.Settings.Config.HasPath($"{_plugin}.connection-string"))
+        if (_plugin is null) return _given!;
+        if (_given is null || _application.Settings.Config.HasPath($"{_plugin}.connection-string"))
             return reader.ReadJournalFor<ICurrentAllEventsQuery>(_plugin);
 
         // A second instance of a journal in memory is empty, and so would be its query.

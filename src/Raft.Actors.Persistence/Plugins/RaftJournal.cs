@@ -15,7 +15,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
     private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.Journal);
-    private readonly ReplacedJournal? _replaced = ReplacedJournal.Of(Context.System);
+    private readonly ReplacedJournal _replaced = new(Context.System, ReplacedJournal.PluginOf(Context.System));
     private readonly CallOrder _order = new();
     private readonly RequestValue<SnapshotCriteria> _laterSnapshots = new();
 
@@ -34,8 +34,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         var highest = await HighestAsync(persistenceId, cancellationToken).ConfigureAwait(false);
-        if (_replaced is not null)
-            await _replaced.RequireImportedAsync(persistenceId, highest, cancellationToken).ConfigureAwait(false);
+        await _replaced.RequireImportedAsync(persistenceId, highest, cancellationToken).ConfigureAwait(false);
         return highest;
     }
 

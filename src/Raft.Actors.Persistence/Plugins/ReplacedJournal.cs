@@ -2,40 +2,77 @@ using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors.Configuration;
 using Raft.Actors.Persistence.Clients;
+using Raft.Actors.Persistence.Protocol;
 
 namespace Raft.Actors.Persistence.Plugins;
 
 /// <summary>
-/// The journal that would be the default without the Raft journal. No plugin can list its actors, so each actor is looked up when
-/// it recovers. Thread-safe.
+/// The journal of the nodes, which would be the default without the Raft journal. No plugin can list its actors, so each actor is
+/// looked up when it recovers. Thread-safe.
 /// </summary>
-internal sealed class ReplacedJournal(string plugin, IActorRef journal)
+internal sealed class ReplacedJournal(ActorSystem system, string plugin)
 {
-    /// <summary>Returns the journal; null if the Raft journal is not the default.</summary>
-    public static ReplacedJournal? Of(ActorSystem system) =>
-        system.Settings.Config is var config && config.GetString(DefaultJournal.Key) == PersistenceGroups.Journal
-        && DefaultJournal.OfNodes(config) is { } plugin
-            ? new(plugin, Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin))
-            : null;
+    private readonly IActorRef _journal = Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin);
+    private readonly PersistenceGroups _groups = PersistenceGroups.Of(system);
+    private readonly FormerPlugins _former = FormerPlugins.Of(system);
+
+    public static string PluginOf(ActorSystem system) =>
+        DefaultJournal.OfNodes(system.Settings.Config) ?? system.Settings.Config.GetString(DefaultJournal.Key);
+
+    /// <summary>Returns whether it is a journal of Akka.Persistence.Sql, as those of the packages are.</summary>
+    public static bool IsSql(ActorSystem system) => system.Settings.Config.HasPath($"{PluginOf(system)}.tag-write-mode");
+
+    public static string HowToIgnore(string id) =>
+        $"To go on with only what the Raft journal has, let the persistence option IgnoreFormerEvents return true for {id}.";
 
     /// <summary>Refuses the recovery of an actor that would miss events.</summary>
-    /// <param name="persistenceId">The actor.</param>
+    /// <param name="id">The actor.</param>
     /// <param name="highest">Its highest sequence number in the Raft journal.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="InvalidOperationException">This journal has later events of it, or can't be read.</exception>
-    public async Task RequireImportedAsync(string persistenceId, long highest, CancellationToken cancellationToken)
+    /// <param name="token">Stops waiting.</param>
+    /// <exception cref="InvalidOperationException">This journal has other events of it, or can't be read.</exception>
+    public async Task RequireImportedAsync(string id, long highest, CancellationToken token)
     {
-        var answer = await journal.Ask<object>(
-            asker => new ReplayMessages(fromSequenceNr: 1, toSequenceNr: 0, max: 0, persistenceId, asker),
-            timeout: null,
-            cancellationToken).ConfigureAwait(false);
+        if (_former.Ignores(id)) return;
+        var answer = await _journal.Ask<object>(
+            asker => new ReplayMessages(fromSequenceNr: 1, toSequenceNr: 0, max: 0, id, asker), timeout: null, token)
+            .ConfigureAwait(false);
         if (answer is not RecoverySuccess { HighestSequenceNr: var former })
             throw new InvalidOperationException(
-                $"{plugin} can't be read, and may have events of {persistenceId}.", (answer as ReplayMessagesFailure)?.Cause);
+                $"{plugin} can't be read, and may have events of {id}.", (answer as ReplayMessagesFailure)?.Cause);
+        if (Math.Min(former, highest) is > 0 and var shared && !await IsCopiedAsync(id, shared, token).ConfigureAwait(false))
+            throw new InvalidOperationException(
+                $"{id} has one history in {plugin} and another in the Raft journal, and they can't be joined. {HowToIgnore(id)}");
         if (former > highest)
             throw new InvalidOperationException(
-                $"{persistenceId} has events up to sequence number {former} in {plugin}, which the Raft journal has replaced as "
-                + "the default, so it would recover without them. Copy them with RaftPersistenceImport (docs/persistence.md), or "
-                + "turn IsDefaultPlugin off.");
+                $"{id} has events up to sequence number {former} in {plugin}, so it would recover from the Raft journal without "
+                + $"them. Copy them with RaftPersistenceImport{(IsSql(system) ? ".FromNodeJournalAsync" : "")} "
+                + "(docs/persistence.md).");
+    }
+
+    /// <summary>A copy keeps its writer. An event that the Raft journal has deleted tells nothing.</summary>
+    private async Task<bool> IsCopiedAsync(string id, long number, CancellationToken token)
+    {
+        var group = await _groups.GetAsync(id).ConfigureAwait(false);
+        var read = new Read { Selection = Selection.ByPersistenceId, Name = id, After = number - 1, To = number };
+        if ((await group.AskAsync(new Request { Read = read }, token).ConfigureAwait(false)).Rows is not [var row]) return true;
+        var copy = Event.Parser.ParseFrom(row.Body);
+        return await EventAsync(id, number, token).ConfigureAwait(false) is { } original
+            ? copy.Writer == (original.WriterGuid ?? "")
+            : copy.IsImported;
+    }
+
+    /// <summary>The event may be of a class that the application has dropped since its import.</summary>
+    private async Task<IPersistentRepresentation?> EventAsync(string id, long number, CancellationToken token)
+    {
+        try
+        {
+            var replay = await Replay.ReadAsync(system, _journal, id, (number, number, 1), token).ConfigureAwait(false);
+            return replay.Events.FirstOrDefault();
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            throw new InvalidOperationException(
+                $"Event {number} of {id} in {plugin} can't be read, and may be of another history. {HowToIgnore(id)}", e);
+        }
     }
 }

@@ -26,19 +26,6 @@ public sealed class ReplacedJournalTests : IDisposable
         Assert.Equal("paid", await former.Open("ann").ReadAsync());
     }
 
-    [Fact]
-    public async Task An_actor_recovers_while_the_Raft_journal_has_as_many_of_its_events()
-    {
-        await using (var service = await Service.StartAsync(_folder)) await service.Open("ann").WriteAsync("paid");
-        await WriteToFormerAsync("ann", "paid");
-        await using (var service = await Service.StartAsync(_folder)) Assert.Equal("paid", await service.Open("ann").ReadAsync());
-
-        await WriteToFormerAsync("ann", "shipped");
-
-        await using var behind = await Service.StartAsync(_folder);
-        Assert.Contains("up to sequence number 2", await RefusalAsync(behind, "ann"), StringComparison.Ordinal);
-    }
-
     private static async Task<string> RefusalAsync(Service service, string id)
     {
         var journal = Akka.Persistence.Persistence.Instance.Apply(service.System).JournalFor("");

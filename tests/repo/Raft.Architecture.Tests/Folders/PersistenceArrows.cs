@@ -10,8 +10,8 @@ internal static class PersistenceArrows
         ("State", ["Protocol", "Storage"]),
         ("Clients", ["Protocol"]),
         ("Plugins", ["Clients", "Protocol"]),
-        ("Import", ["Clients", "Protocol"]),
+        ("Import", ["Clients", "Plugins", "Protocol"]),
         ("Query", ["Clients", "Protocol"]),
-        (Arrows.Root, ["Clients", "Protocol", "State"]),
+        (Arrows.Root, ["Clients", "Plugins", "Protocol", "State"]),
     ]);
 }
