@@ -8,7 +8,7 @@ internal static class ActorRules
     public static readonly DiagnosticDescriptor Field = New(
         "RAFT007",
         "An actor or a state machine keeps data outside of its state",
-        "{0} is not replicated; move it into the state, or mark it with [NotStored] if it may be lost at any time");
+        "{0} is not replicated; {1} if it may be lost at any time");
 
     public static readonly DiagnosticDescriptor Member = New(
         "RAFT008",
@@ -34,6 +34,16 @@ internal static class ActorRules
         "RAFT026",
         "The states of several actors share a mutable object",
         "Each actor would store what the others have changed in {0}; give each actor a new object, with new parts");
+
+    /// <summary>Reports a field, a property or a parameter of a primary constructor.</summary>
+    public static void ReportLost(ISymbol member, Location where, Reporter report, bool isConstant = false) =>
+        report(Field, where, member.FullName(), (member, isConstant) switch
+        {
+            (IParameterSymbol, _) => "move it into the state, or into a field that is marked with [NotStored]",
+            (IFieldSymbol, true) => "make it readonly, since nothing changes it, or mark it with [NotStored]",
+            (_, true) => "remove its setter, since nothing changes it, or mark it with [NotStored]",
+            _ => "move it into the state, or mark it with [NotStored]",
+        });
 
     private static DiagnosticDescriptor New(string id, string title, string message) => new(
         id,

@@ -86,10 +86,12 @@ internal sealed class CallGraph
     /// <param name="code">The code.</param>
     /// <param name="follows">Whether the targets of an operation count; null for all.</param>
     /// <param name="further">Other code to which an operation leads; null for none.</param>
+    /// <param name="runs">Whether an operation can run one of its targets; null for all.</param>
     public List<IOperation> Reach(
         IEnumerable<IOperation> code,
         Func<IOperation, bool>? follows = null,
-        Func<IOperation, IEnumerable<IOperation>>? further = null)
+        Func<IOperation, IEnumerable<IOperation>>? further = null,
+        Func<IOperation, ISymbol, bool>? runs = null)
     {
         var (seen, members) = (new HashSet<IOperation>(), new HashSet<ISymbol>(SymbolEqualityComparer.Default));
         var reached = code.Where(seen.Add).ToList();
@@ -97,7 +99,8 @@ internal sealed class CallGraph
         {
             var operation = reached[i];
             if (follows?.Invoke(operation) != false)
-                reached.AddRange(TargetsOf(operation).Select(KeyOf).Where(members.Add).SelectMany(CodeOf).Where(seen.Add));
+                reached.AddRange(TargetsOf(operation).Where(target => runs?.Invoke(operation, target) != false)
+                    .Select(KeyOf).Where(members.Add).SelectMany(CodeOf).Where(seen.Add));
             if (further is not null) reached.AddRange(further(operation).Where(_owners.ContainsKey).Where(seen.Add));
         }
 

@@ -10,11 +10,16 @@ namespace Raft.Analyzers;
 /// </summary>
 internal sealed class DeterminismCheck
 {
+    private static readonly string[] Commands = ["Apply", "Restore", "RestoreNext"];
+
     private readonly CallGraph _graph;
     private readonly INamedTypeSymbol _machine;
 
     /// <summary>The base class that stores a <c>State</c>; null if the state machine writes its own snapshots.</summary>
     private readonly INamedTypeSymbol? _withState;
+
+    /// <summary>What commands might run, whatever the arguments. It tells which arguments there are.</summary>
+    private readonly ValueFlow _possible;
     private readonly List<IOperation> _changing;
     private readonly List<IOperation> _saving;
     private readonly HashSet<ISymbol> _stored;
@@ -23,7 +28,9 @@ internal sealed class DeterminismCheck
     {
         (_graph, _machine) = (graph, machine);
         _withState = machine.AndBases().FirstOrDefault(one => one.IsNamed("Raft.Hosting", "RaftStateMachine"));
-        _changing = Reach(CodeOf("Apply", "Restore", "RestoreNext").Concat(FirstState()));
+        var first = CodeOf(Commands).Concat(FirstState()).ToArray();
+        _possible = new ValueFlow(graph, Reach(first));
+        _changing = Reach(first, mayRun: Runs).FindAll(operation => !IsSkipped(operation));
         _saving = Reach(CodeOf("TakeSnapshot", "Capture"));
         _stored = StoredClasses();
     }
@@ -38,11 +45,19 @@ internal sealed class DeterminismCheck
             // Snapshots need not be equal, but each node must read those of the others.
             if (Members.Find(operation) is not var (rule, what) || (rule.Equals(Rules.Culture) ? !hasCultures : isSaving))
                 continue;
+            if (isSaving && CallGraph.UsedBy(operation) is IMethodSymbol method && Members.SortsText(method)) continue;
             if (Members.HasEffect(operation, rule) || Matters(flow, operation))
                 report(rule, operation.Where(), what, _machine.Name);
         }
 
-        if (_withState is not null) ExamineFields(report);
+        var order = new HashOrder(_graph, new ValueFlow(_graph, _changing), matters: value => Matters(flow, value));
+        foreach (var table in _changing)
+        {
+            foreach (var effect in order.EffectsOf(table))
+                report(Rules.Hashes, effect.Where(), $"The order of a {table.Type!.Name}", _machine.Name);
+        }
+
+        ExamineFields(report);
         ExamineQueries(report);
     }
 
@@ -56,32 +71,89 @@ internal sealed class DeterminismCheck
             (member.Name == "State" && member.ContainingType.Is(_withState)) || saved.Any(member.OriginalDefinition.Is);
         var why = $"{_machine.Name}.Query runs on one replica, so it must not change the state; use a command, or change a copy";
         foreach (var query in MethodsOf("Query"))
-            new QueryChangeCheck(_graph, IsState, where => report(InterfaceRules.Change, where, why)).Visit(query, carrier: null);
+            new QueryChangeCheck(_graph, IsState, change => report(InterfaceRules.Change, change.Where(), why)).Visit(query);
     }
 
     private bool IsOwn(ISymbol member) =>
         _machine.AndBases().Any(type => type.OriginalDefinition.Is(member.ContainingType?.OriginalDefinition));
 
-    /// <summary>A snapshot has only the state.</summary>
+    /// <summary>A snapshot has only the state, and all replicas of a process share what is static.</summary>
     private void ExamineFields(Reporter report)
     {
         var code = _changing.Union(Reach(CodeOf("Query"))).ToArray();
         var (flow, inCommands) = (new ValueFlow(_graph, code), new ValueFlow(_graph, _changing));
-        foreach (var member in _machine.Fields().Select(field => field.Member()).Where(member => !member.IsGivenUp()))
+        var (commands, queries) = (Running(CodeOf(Commands)), Running(CodeOf("Query")));
+        foreach (var uses in code.GroupBy(use => ValueFlow.Named(use)?.OriginalDefinition, SymbolEqualityComparer.Default))
         {
-            bool IsUse(IOperation use) => CallGraph.UsedBy(use)?.OriginalDefinition.Is(member.OriginalDefinition) == true;
-            bool IsWrite(IOperation use) => IsUse(use) && use.IsWritten() && !IsConstructor(_graph.OwnerOf(use));
-            if ((_changing.Any(IsWrite) && code.Any(use => IsUse(use) && Matters(flow, use)))
-                || (code.Any(IsWrite) && _changing.Any(use => IsUse(use) && Matters(inCommands, use))))
-                report(ActorRules.Field, member.Locations[0], member.FullName());
+            if (uses.Key is not { } member || !IsOutsideState(member)) continue;
+            bool IsRead(ValueFlow within, ISymbol part) =>
+                within.UsesOf(part).Any(use => !(member.IsStatic && OnlyWrites(use)) && Matters(within, use));
+            if (ChangedParts(uses, commands).Any(part => IsRead(flow, part))
+                || ChangedParts(uses, queries).Any(part => IsRead(inCommands, part)))
+                ActorRules.ReportLost(member, member.IsInSource() ? member.Locations[0] : uses.First().Where(), report);
         }
     }
+
+    private bool IsOutsideState(ISymbol member) => !member.IsGivenUp() && (member.IsStatic
+        ? !member.ContainingType.IsOfDotNet() && !_graph.CodeOf((member as IPropertySymbol)?.GetMethod).Any()
+        : _withState is not null && (member is IParameterSymbol ? IsOwn(member) && member.IsPrimaryParameter()
+            : _machine.Fields().Any(field => field.Member().OriginalDefinition.Is(member))));
+
+    /// <summary>Returns what runs each time, without the initializers that a process runs once.</summary>
+    private HashSet<IOperation> Running(IEnumerable<IOperation> code) =>
+    [
+        .. _graph.Reach(
+            code,
+            follows: call => !Telemetry.Is(call),
+            further: use => InitialValuesOf(use).Where(one => ValueFlow.LambdaOf(one) is not null)),
+    ];
+
+    /// <summary>Returns a member if some code changes it, and the members that this code changes within its object.</summary>
+    private List<ISymbol> ChangedParts(IGrouping<ISymbol?, IOperation> uses, HashSet<IOperation> code)
+    {
+        var changes = new List<IOperation>();
+        var check = new QueryChangeCheck(_graph, member => member.OriginalDefinition.Is(uses.Key), changes.Add);
+        foreach (var use in uses.Where(code.Contains)) check.Visit(_graph.OwnerOf(use));
+        return
+        [
+            .. changes.Where(change => code.Contains(change) && !FillsCache(change))
+                .Select(change => change is IMemberReferenceOperation ? ValueFlow.Named(change) ?? uses.Key! : uses.Key!),
+        ];
+    }
+
+    /// <summary>Whether a member is filled on its first use, with a value that depends on nothing but its key.</summary>
+    private static bool FillsCache(IOperation member) => (member.Parent switch
+    {
+        ICoalesceAssignmentOperation lazy => lazy.Value,
+        IInvocationOperation { TargetMethod.Name: "GetOrAdd", Arguments.Length: 2 } call => call.Arguments[1].Value,
+        _ => null,
+    }) is { } value && value.DescendantsAndSelf().All(one => one switch
+    {
+        IInstanceReferenceOperation self => self.ReferenceKind == InstanceReferenceKind.ImplicitReceiver,
+        ILocalReferenceOperation or IParameterReferenceOperation =>
+            ValueFlow.Named(one)!.Locations.All(place => value.Syntax.Span.Contains(place.SourceSpan)),
+        _ => !ValueFlow.Named(member).Is(ValueFlow.Named(one)),
+    });
+
+    private static bool OnlyWrites(IOperation use) =>
+        use.IsChanged() && use.User() is { } change && (change.Parent is IExpressionStatementOperation || change.IsAssigned());
+
+    /// <summary>Whether a call can get an object of the class that has this implementation.</summary>
+    private bool Runs(IOperation call, ISymbol target) => !IsSkipped(call)
+        && (call.Receiver() is not { } receiver || _possible.OriginsOf(receiver.Unconverted()) is not { } origins
+            || origins.Any(one => one is not IObjectCreationOperation { Type: INamedTypeSymbol type } || type.AndBases()
+                .Concat(type.AllInterfaces).Any(own => own.OriginalDefinition.Is(target.ContainingType.OriginalDefinition))));
+
+    /// <summary>Whether it is in the default of a parameter that always gets a value, as in <c>id ?? NewId()</c>.</summary>
+    private bool IsSkipped(IOperation operation) => operation.Ancestors().Prepend(operation).Any(one =>
+        one.Parent is ICoalesceOperation choice && choice.WhenNull == one && _possible.OriginsOf(choice.Value) is { } origins
+        && origins.All(value => value is IObjectCreationOperation || value.Type?.MayBeNull() == false));
 
     private static bool IsConstructor(ISymbol member) =>
         member is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor };
 
-    private List<IOperation> Reach(IEnumerable<IOperation> code) =>
-        _graph.Reach(code, follows: call => !Telemetry.Is(call), further: InitialValuesOf);
+    private List<IOperation> Reach(IEnumerable<IOperation> code, Func<IOperation, ISymbol, bool>? mayRun = null) =>
+        _graph.Reach(code, follows: call => !Telemetry.Is(call), further: InitialValuesOf, mayRun);
 
     private IEnumerable<IOperation> CodeOf(params string[] methods) => MethodsOf(methods).SelectMany(_graph.CodeOf);
 

@@ -20,6 +20,13 @@ internal static class Members
         ["System.Random.Shared"] = Rules.Randomness,
         ["System.Random..ctor"] = Rules.Randomness,
         ["System.IO.Path.GetRandomFileName"] = Rules.Randomness,
+        ["System.DateTime.ToLocalTime"] = Rules.Outside,
+        ["System.DateTimeOffset.ToLocalTime"] = Rules.Outside,
+        ["System.DateTimeOffset.LocalDateTime"] = Rules.Outside,
+        ["System.TimeZoneInfo.Local"] = Rules.Outside,
+        ["Microsoft.Extensions.Configuration.IConfiguration.this[]"] = Rules.Outside,
+        ["Microsoft.Extensions.Configuration.IConfiguration.GetChildren"] = Rules.Outside,
+        ["Microsoft.Extensions.Configuration.IConfigurationSection.Value"] = Rules.Outside,
         ["System.Threading.Tasks.Task.Run"] = Rules.Asynchrony,
         ["System.Threading.Tasks.Task.ContinueWith"] = Rules.Asynchrony,
         ["System.Threading.Tasks.TaskFactory.StartNew"] = Rules.Asynchrony,
@@ -40,6 +47,11 @@ internal static class Members
         ["System.TimeProvider"] = Rules.Clock,
         ["System.Security.Cryptography.RandomNumberGenerator"] = Rules.Randomness,
         ["System.Environment"] = Rules.Outside,
+        ["Microsoft.Extensions.Configuration.ConfigurationBinder"] = Rules.Outside,
+        ["Microsoft.Extensions.Configuration.ConfigurationExtensions"] = Rules.Outside,
+        ["Microsoft.Extensions.Options.IOptions"] = Rules.Outside,
+        ["Microsoft.Extensions.Options.IOptionsMonitor"] = Rules.Outside,
+        ["Microsoft.Extensions.Options.IOptionsSnapshot"] = Rules.Outside,
         ["System.Diagnostics.Process"] = Rules.Outside,
         ["System.IO.Directory"] = Rules.Outside,
         ["System.IO.DirectoryInfo"] = Rules.Outside,
@@ -55,23 +67,12 @@ internal static class Members
         ["System.Net.Sockets.UdpClient"] = Rules.Outside,
     };
 
-    /// <summary>Collections whose order differs between nodes, at least after one has restored a snapshot.</summary>
-    private static readonly HashSet<string> HashTables = new(StringComparer.Ordinal)
-    {
-        "System.Collections.Hashtable",
-        "System.Collections.Concurrent.ConcurrentDictionary",
-        "System.Collections.Generic.Dictionary",
-        "System.Collections.Generic.HashSet",
-        "System.Collections.Immutable.ImmutableDictionary",
-        "System.Collections.Immutable.ImmutableHashSet",
-    };
-
     /// <summary>What an operation makes different on each node; null for nothing.</summary>
     public static (DiagnosticDescriptor Rule, string What)? Find(IOperation operation) => operation switch
     {
         IAwaitOperation => (Rules.Asynchrony, "await"),
-        IForEachLoopOperation loop when loop.Body.Descendants().Any(KeepsOrder) => Unordered(loop.Collection),
-        IInvocationOperation call when ChoosesByPlace(call) => Unordered(call.Arguments[0].Value),
+        IInvocationOperation { TargetMethod.MethodKind: MethodKind.DelegateInvoke, Arguments.IsEmpty: true } call =>
+            Injected(call),
         IInterpolationOperation { Expression.Type: { } type } part when IsLocal(type) && !IsInvariant(part) =>
             (Rules.Culture, $"An interpolated {type.Name}"),
         IInvocationOperation { TargetMethod.Name: "ToString", Arguments.Length: 1 } call
@@ -81,9 +82,23 @@ internal static class Members
 
     /// <summary>Whether what <see cref="Find(IOperation)"/> has found is a mistake even if its value is not used.</summary>
     public static bool HasEffect(IOperation operation, DiagnosticDescriptor rule) =>
-        operation is IForEachLoopOperation || rule.Equals(Rules.Asynchrony)
-        || (rule.Equals(Rules.Outside)
-            && operation is IInvocationOperation { TargetMethod.ContainingType.Name: not ("Environment" or "Process") });
+        rule.Equals(Rules.Asynchrony) || (operation is IInvocationOperation { TargetMethod: var method }
+            && (method.Name == "Sort" || (rule.Equals(Rules.Outside) && IsInputOrOutput(NameOf(method.ContainingType)))));
+
+    /// <summary>Whether it compares strings by the rules of a language, as .NET does unless it gets a comparer.</summary>
+    public static bool SortsText(IMethodSymbol method) => method.ContainingType.IsOfDotNet()
+        && !method.Parameters.Any(one => one.Type.Name is "IComparer" or "Comparison" or "StringComparison" or "CultureInfo")
+        && (method.Name switch
+        {
+            "Sort" => method.TypeArguments.Concat(method.ContainingType.TypeArguments).FirstOrDefault(),
+            "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "Min" or "Max"
+                or "MinBy" or "MaxBy" => method.TypeArguments.LastOrDefault(),
+            "Compare" or "CompareTo" => method.ContainingType,
+            _ => null,
+        })?.SpecialType == SpecialType.System_String;
+
+    private static bool IsInputOrOutput(string type) =>
+        type.StartsWith("System.IO.", StringComparison.Ordinal) || type.StartsWith("System.Net.", StringComparison.Ordinal);
 
     private static (DiagnosticDescriptor Rule, string What)? Find(ISymbol member)
     {
@@ -91,7 +106,8 @@ internal static class Members
         var typeName = NameOf(type);
         var constructor = member is IMethodSymbol { MethodKind: MethodKind.Constructor } created ? created : null;
         var isSeeded = typeName == "System.Random" && constructor?.Parameters.Length > 0;
-        if (isSeeded || (typeName, member.Name) is ("System.Environment", "NewLine" or "FailFast")) return null;
+        if (isSeeded || (typeName, member.Name) is ("System.Environment", "NewLine" or "FailFast") or (_, "GetRequiredSection"))
+            return null;
 
         var what = constructor is null ? $"{type.Name}.{member.Name}" : $"new {type.Name}()";
         if (Known.TryGetValue($"{typeName}.{member.Name}", out var rule) || Types.TryGetValue(typeName, out rule))
@@ -99,26 +115,18 @@ internal static class Members
         return member is IMethodSymbol method && UsesCulture(method, typeName) ? (Rules.Culture, what) : null;
     }
 
-    private static (DiagnosticDescriptor Rule, string What)? Unordered(IOperation collection)
-    {
-        // The keys and values of a dictionary have its order.
-        var table = collection.Unconverted() is IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part
-            ? part.Property.ContainingType
-            : collection.Unconverted().Type as INamedTypeSymbol;
-        return table is not null && HashTables.Contains(NameOf(table)) ? (Rules.Hashes, $"The order of a {table.Name}") : null;
-    }
-
-    /// <summary>Most loops, such as those that sum, search or remove, give the same in any order.</summary>
-    private static bool KeepsOrder(IOperation step) => CallGraph.UsedBy(step) is { ContainingType: { } type } member
-        && (type.Name == "CommandContext"
-            ? member.Name is "Emit" or "Publish" or "NewGuid" or "Random"
-            : type.Name is "List" or "Queue" or "Stack" && member.Name is "Add" or "Enqueue" or "Push"
-                && step is IInvocationOperation { Instance: IMemberReferenceOperation { Instance: var owner } }
-                && (owner is IInstanceReferenceOperation || owner is IPropertyReferenceOperation { Property.Name: "State" }));
-
-    private static bool ChoosesByPlace(IInvocationOperation call) => call.TargetMethod.ContainingType.Name == "Enumerable"
-        && call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault" or "ElementAt" or "Take" or "Skip"
-        && call.Arguments.All(one => one.Value is not IDelegateCreationOperation);
+    /// <summary>A function that a state machine gets from its process, and that takes nothing, can't know the command.</summary>
+    private static (DiagnosticDescriptor Rule, string What)? Injected(IInvocationOperation call) =>
+        call.Instance is { } function && ValueFlow.Named(function) is { ContainingType: { } owner } holder
+        && (function.IsOnThis() || holder.IsPrimaryParameter()) && owner.AllInterfaces.Any(one => one.Name == "IStateMachine")
+        && owner.ConstructorParameters().Any(parameter => parameter.Type.Is(function.Type))
+            ? call.Type?.Name switch
+            {
+                "DateTime" or "DateTimeOffset" or "DateOnly" or "TimeOnly" => (Rules.Clock, $"{holder.Name}()"),
+                "Guid" => (Rules.Randomness, $"{holder.Name}()"),
+                _ => null,
+            }
+            : null;
 
     /// <summary>The receiver of a <see cref="FormattableString"/> chooses the culture.</summary>
     private static bool IsInvariant(IInterpolationOperation part) => IsRoundTrip(part.FormatString, part.Expression.Type!)
@@ -133,7 +141,7 @@ internal static class Members
         "ToUpper" or "ToLower" => type == "string" && method.Parameters.Length == 0,
         "ToString" => IsLocal(method.ContainingType) && !TakesProvider(method),
         "Parse" or "TryParse" => IsLocal(method.ContainingType) && !TakesProvider(method),
-        _ => false,
+        _ => SortsText(method),
     };
 
     private static bool TakesProvider(IMethodSymbol method) =>

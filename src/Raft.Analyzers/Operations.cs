@@ -22,15 +22,24 @@ internal static class Operations
         for (var parent = operation.Parent; parent is not null; parent = parent.Parent) yield return parent;
     }
 
+    /// <summary>The operation of which a value is an operand or an argument.</summary>
+    public static IOperation? User(this IOperation value) =>
+        value.Parent is IArgumentOperation argument ? argument.Parent : value.Parent;
+
+    public static IOperation? Receiver(this IOperation use) =>
+        (use as IInvocationOperation)?.Instance ?? (use as IMemberReferenceOperation)?.Instance;
+
     /// <summary>Whether it calls or names a member of <c>this</c>, or a local function.</summary>
     public static bool IsOnThis(this IOperation operation) =>
-        ((operation as IInvocationOperation)?.Instance ?? (operation as IMemberReferenceOperation)?.Instance)?.Unconverted()
+        operation.Receiver()?.Unconverted()
             is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance }
         || CallGraph.UsedBy(operation) is IMethodSymbol { MethodKind: MethodKind.LocalFunction };
 
     public static bool IsAssigned(this IOperation target) => target.Parent is IIncrementOrDecrementOperation
         || (target.Parent is IAssignmentOperation set && set.Target == target)
-        || (target.Parent is ITupleOperation tuple && tuple.IsAssigned());
+        || (target.Parent is ITupleOperation tuple && tuple.IsAssigned())
+        || (target.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref, Parent: IInvocationOperation call }
+            && call.TargetMethod is { ContainingType.Name: "Interlocked" or "Volatile", Name: not "Read" });
 
     /// <summary>Whether a value is a collection that is changed here. <c>DateTime.AddDays</c> changes nothing.</summary>
     public static bool IsChanged(this IOperation value) => value.Parent switch

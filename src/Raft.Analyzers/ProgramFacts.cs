@@ -8,6 +8,7 @@ namespace Raft.Analyzers;
 internal sealed class ProgramFacts
 {
     private readonly HashSet<ISymbol> _changed = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _assigned = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _initializedWithComparer = new(SymbolEqualityComparer.Default);
     private readonly List<(ISymbol Base, INamedTypeSymbol Derived)> _derived = [];
     private readonly List<(ISymbol Property, Location Where)> _comparers = [];
@@ -17,6 +18,13 @@ internal sealed class ProgramFacts
 
     /// <summary>Whether code other than a constructor changes the collection in a field or property.</summary>
     public bool IsChanged(ISymbol member) => _changed.Contains(member.OriginalDefinition);
+
+    /// <summary>Whether a member, or a parameter of a primary constructor, is assigned after its object was created.</summary>
+    public bool IsAssigned(ISymbol member) => _assigned.Contains(member.OriginalDefinition);
+
+    /// <summary>Whether only the code of its class could change a member, and none does.</summary>
+    public bool IsConstant(ISymbol member) => member.IsInSource() && !IsAssigned(member)
+        && ((member as IPropertySymbol)?.SetMethod ?? member).DeclaredAccessibility == Accessibility.Private;
 
     /// <summary>The classes that are used as this base class.</summary>
     public IEnumerable<INamedTypeSymbol> UsedAs(INamedTypeSymbol type) =>
@@ -30,6 +38,8 @@ internal sealed class ProgramFacts
 
     public void Add(IOperation operation, ISymbol within)
     {
+        if (ValueFlow.Named(operation) is { } named and not ILocalSymbol && MayAssign(operation) && !Creates(operation, within))
+            _assigned.Add(named.OriginalDefinition);
         switch (operation)
         {
             case IMemberReferenceOperation { Member: { Name: "Codec", ContainingType.Name: "ReplicatedActorsOptions" } } codec:
@@ -50,6 +60,18 @@ internal sealed class ProgramFacts
                 break;
         }
     }
+
+    /// <summary>A method of a struct may change the member that holds it.</summary>
+    private static bool MayAssign(IOperation use) => use.IsAssigned()
+        || use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref or RefKind.Out }
+        || (use.Type is { IsValueType: true, IsReadOnly: false } type && use.Parent?.Receiver() == use && (MayAssign(use.Parent)
+            || (type.IsInSource() && use.Parent is IInvocationOperation { TargetMethod.IsReadOnly: false } call
+                && call.TargetMethod.ReturnsVoid)));
+
+    private static bool Creates(IOperation use, ISymbol within) =>
+        use.Receiver() is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }
+        || (within is not IMethodSymbol { MethodKind: not MethodKind.Constructor } && ValueFlow.LambdaOf(use) is null
+            && use.Receiver() is null or IInstanceReferenceOperation);
 
     private void AddComparer(IOperation creation, Location where)
     {

@@ -51,10 +51,15 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         foreach (var (actor, _) in actors)
         {
             foreach (var member in actor.Fields().Where(field => IsLost(actor, field, facts)).Select(field => field.Member()))
-                report(ActorRules.Field, member.Locations[0], [member.FullName()]);
+                ActorRules.ReportLost(member, member.Locations[0], report, !facts.IsAssigned(member) && !facts.IsChanged(member));
+            foreach (var parameter in actor.AndBases().SelectMany(Symbols.ConstructorParameters))
+            {
+                if (facts.IsAssigned(parameter) && parameter.IsPrimaryParameter())
+                    ActorRules.ReportLost(parameter, parameter.Locations[0], report);
+            }
         }
 
-        foreach (var use in shared.In(actors.Select(actor => actor.State)))
+        foreach (var use in shared.In(actors.Select(actor => actor.State), facts))
             report(ActorRules.Shared, use.Syntax.GetLocation(), [use.Member.FullName()]);
         if (facts.HasOwnCodec) return;
         var stored = new StoredTypes(facts, report);

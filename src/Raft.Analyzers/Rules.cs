@@ -10,13 +10,14 @@ internal static class Rules
     public static readonly DiagnosticDescriptor Clock = New(
         "RAFT001",
         "A state machine reads a clock",
-        "{0} differs between the replicas of {1}; use the Time of the CommandContext, or put the date into the command");
+        "{0} differs between the replicas of {1}; use the Time of the CommandContext, or put the date into the command. "
+        + "If no command runs this code, put #pragma warning disable RAFT001 around it.");
 
     public static readonly DiagnosticDescriptor Randomness = New(
         "RAFT002",
         "A state machine uses random numbers",
         "{0} differs between the replicas of {1}; use Random or NewGuid() of the CommandContext, or, since those are not secret, "
-        + "put a secret into the command");
+        + "put a secret into the command. If no command runs this code, put #pragma warning disable RAFT002 around it.");
 
     public static readonly DiagnosticDescriptor Outside = New(
         "RAFT003",
@@ -31,12 +32,13 @@ internal static class Rules
     public static readonly DiagnosticDescriptor Culture = New(
         "RAFT005",
         "A state machine depends on the machine's culture",
-        "{0} depends on the culture of each replica of {1}; use CultureInfo.InvariantCulture");
+        "{0} depends on the culture of each replica of {1}; use CultureInfo.InvariantCulture, or StringComparer.Ordinal to sort");
 
     public static readonly DiagnosticDescriptor Hashes = New(
         "RAFT006",
         "A state machine depends on hash codes",
-        "{0} differs between the replicas of {1}; use a sorted collection or sort first, and for a hash use XxHash3 or SHA256");
+        "{0} differs between the replicas of {1}; sort first, as with Order(StringComparer.Ordinal), or use a sorted "
+        + "collection, and for a hash use XxHash3 or SHA256");
 
     private static DiagnosticDescriptor New(string id, string title, string message) => new(
         id,

@@ -57,13 +57,13 @@ internal sealed class SharedObjects(CallGraph graph)
             && _calls[CallGraph.KeyOf(method)].All(call => seen.Add(call) && IsCopied(graph.OwnerOf(call), seen)));
 
     /// <summary>Returns the uses that put such an object into a state of one of these types.</summary>
-    public IEnumerable<IMemberReferenceOperation> In(IEnumerable<ITypeSymbol> states)
+    public IEnumerable<IMemberReferenceOperation> In(IEnumerable<ITypeSymbol> states, ProgramFacts facts)
     {
         if (_uses.Count == 0) return [];
         var (parts, mapped) = (TypeParts.ClassesOf(states), TypeParts.ClassesOf(_mapped));
         return from use in _uses
                where (use.User.IsActorClass() || parts.Contains(use.User)) && (use.Holder is null || parts.Contains(use.Holder))
-               where use.Shared.SelectMany(TypeParts.Within).Any(part => TypeParts.IsMutable(part)
+               where use.Shared.SelectMany(TypeParts.Within).Any(part => TypeParts.IsMutable(part, facts)
                    || (mapped.Contains(part.OriginalDefinition) && TypeParts.HasInitOnlyMembers(part)))
                select use.Source;
     }

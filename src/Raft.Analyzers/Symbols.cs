@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Raft.Analyzers;
 
@@ -27,6 +28,15 @@ internal static class Symbols
     public static bool IsCollection(this ITypeSymbol type) =>
         type.SpecialType != SpecialType.System_String
         && type.AllInterfaces.Any(one => one.SpecialType == SpecialType.System_Collections_IEnumerable);
+
+    public static bool IsImmutable(this ITypeSymbol type) => type.ContainingNamespace?.Name == "Immutable";
+
+    public static bool MayBeNull(this ITypeSymbol type) =>
+        !type.IsValueType || type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T;
+
+    /// <summary>Whether it is a parameter of a primary constructor, which the methods of its class can use as a field.</summary>
+    public static bool IsPrimaryParameter(this ISymbol symbol) => symbol is IParameterSymbol
+        && symbol.DeclaringSyntaxReferences.Any(one => one.GetSyntax().Parent?.Parent is TypeDeclarationSyntax);
 
     /// <summary>The instance fields that this compilation declares, without those of constructors' parameters.</summary>
     public static IEnumerable<IFieldSymbol> Fields(this INamedTypeSymbol type) =>

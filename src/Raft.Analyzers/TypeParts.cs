@@ -53,8 +53,9 @@ internal static class TypeParts
         SymbolEqualityComparer.Default);
 
     /// <summary>Whether an object of it can change, not counting its parts.</summary>
-    public static bool IsMutable(ITypeSymbol type) => type is IArrayTypeSymbol || (!type.IsValueType
-        && (MembersOf(type).Any(IsAssignable) || (type as INamedTypeSymbol).AndBases().Any(IsMutableInDotNet)));
+    public static bool IsMutable(ITypeSymbol type, ProgramFacts facts) => type is IArrayTypeSymbol || (!type.IsValueType
+        && (MembersOf(type).Any(member => IsAssignable(member) && !facts.IsConstant(member))
+            || (type as INamedTypeSymbol).AndBases().Any(IsMutableInDotNet)));
 
     public static bool HasInitOnlyMembers(ITypeSymbol type) =>
         !type.IsValueType && MembersOf(type).Any(one => one is IPropertySymbol { SetMethod.IsInitOnly: true });

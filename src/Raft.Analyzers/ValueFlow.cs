@@ -12,8 +12,32 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
         .SelectMany(use => graph.TargetsOf(use).Append(ReadBy(use)).OfType<ISymbol>().Select(used => (Used: used, Use: use)))
         .ToLookup(one => CallGraph.KeyOf(one.Used), one => one.Use, SymbolEqualityComparer.Default);
 
+    private readonly ILookup<ISymbol?, IOperation> _assignments = code.ToLookup(AssignedBy, SymbolEqualityComparer.Default);
+
     /// <summary>Whether the code calls a method.</summary>
     public bool IsCalled(ISymbol method) => _uses.Contains(CallGraph.KeyOf(method));
+
+    /// <summary>Returns where the code reads a variable or a member, or calls a method.</summary>
+    public IEnumerable<IOperation> UsesOf(ISymbol symbol) => _uses[CallGraph.KeyOf(symbol)];
+
+    /// <summary>Returns the expressions whose value a variable or a parameter may have; null if some are unknown.</summary>
+    public List<IOperation>? OriginsOf(IOperation variable)
+    {
+        if (variable is not (ILocalReferenceOperation or IParameterReferenceOperation)) return null;
+        var (origins, open) = (new List<IOperation>(), new Stack<ISymbol>([Named(variable)!]));
+        var seen = new HashSet<ISymbol>(open, SymbolEqualityComparer.Default);
+        while (open.Count > 0)
+        {
+            foreach (var value in ValuesOf(open.Pop()).DefaultIfEmpty().Select(one => one?.Unconverted()))
+            {
+                if (value is null) return null;
+                if (value is not (ILocalReferenceOperation or IParameterReferenceOperation)) origins.Add(value);
+                else if (seen.Add(Named(value)!)) open.Push(Named(value)!);
+            }
+        }
+
+        return origins;
+    }
 
     /// <summary>Returns each step of a value: what is computed from it, and what takes that. Telemetry ends the way.</summary>
     public IEnumerable<(IOperation Value, IOperation User)> From(IOperation source)
@@ -23,11 +47,11 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
         while (open.Count > 0)
         {
             var (value, isPassed) = open.Pop();
-            var user = value.Parent is IArgumentOperation argument ? argument.Parent : value.Parent;
+            var user = value.User();
             if (!seen.Add((value, isPassed)) || user is null || Telemetry.Is(user)) continue;
             yield return (value, user);
             if (IsExpression(user)) open.Push((user, isPassed));
-            foreach (var holder in HoldersOf(value, user, isPassed))
+            foreach (var holder in HoldersOf(graph, value, user, isPassed))
             {
                 var isLocal = holder is ILocalSymbol or IParameterSymbol;
                 foreach (var use in _uses[CallGraph.KeyOf(holder)])
@@ -59,7 +83,7 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
         || operation is IInterpolatedStringContentOperation or IArrayInitializerOperation or ISwitchExpressionArmOperation
             or ISpreadOperation or IPatternOperation or IPropertySubpatternOperation;
 
-    private static ISymbol? Named(IOperation operation) => operation switch
+    public static ISymbol? Named(IOperation operation) => operation switch
     {
         ILocalReferenceOperation local => local.Local,
         IParameterReferenceOperation parameter => parameter.Parameter,
@@ -71,7 +95,21 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
     private static ISymbol? ReadBy(IOperation use) =>
         use.Parent is ISimpleAssignmentOperation set && set.Target == use ? null : Named(use);
 
-    private IEnumerable<ISymbol> HoldersOf(IOperation value, IOperation user, bool isPassed) =>
+    /// <summary>Returns what is assigned or passed to a variable, with null for each unknown value.</summary>
+    private IEnumerable<IOperation?> ValuesOf(ISymbol variable)
+    {
+        var assigned = _assignments[variable].Select(set =>
+            (set as ISimpleAssignmentOperation)?.Value ?? (set as IVariableInitializerOperation)?.Value);
+        var hidden = UsesOf(variable).Where(use => use.Parent is ITupleOperation or IDeclarationExpressionOperation
+            or IArgumentOperation { Parameter.RefKind: RefKind.Ref or RefKind.Out }).Select(_ => (IOperation?)null);
+        var passed = variable is not IParameterSymbol parameter ? [] : UsesOf(parameter.ContainingSymbol).Select(call =>
+            call.ChildOperations.OfType<IArgumentOperation>().FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal)
+                ?.Value).DefaultIfEmpty();
+        return assigned.Concat(hidden).Concat(passed);
+    }
+
+    /// <summary>Returns the variables, members and parameters that get a value, or the method that returns it.</summary>
+    public static IEnumerable<ISymbol> HoldersOf(CallGraph graph, IOperation value, IOperation user, bool isPassed = false) =>
         AssignedBy(user) is { } assigned ? [assigned]
         : user is IReturnOperation && !isPassed && LambdaOf(user) is null ? [graph.OwnerOf(user)]
         : value.Parent is IArgumentOperation { Parameter.Ordinal: var place }

@@ -15,7 +15,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
         InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed, InterfaceRules.Worker,
-        InterfaceRules.Bypassed,
+        InterfaceRules.Bypassed, InterfaceRules.Uncreated,
     ];
 
     /// <inheritdoc/>
@@ -42,6 +42,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             QueryChangeCheck.Examine(graph, actor, report);
             QueryFieldCheck.Examine(graph, actor, report);
             TransactionCheck.Examine(graph, actor, report);
+            foreach (var handler in actor.Handlers()) CreationCheck.Examine(graph, actor, handler, report);
             foreach (var handler in actor.Handlers().Where(handler => !handler.IsTransaction()))
             {
                 RerunCheck.Examine(graph, handler, report);

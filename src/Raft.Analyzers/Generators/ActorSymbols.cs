@@ -47,6 +47,10 @@ internal static class ActorSymbols
 
     public static bool IsOneWay(this IMethodSymbol method) => method.HasOwn("OneWayAttribute");
 
+    public static bool IsTransaction(this ISymbol method) => method.Has("Transaction")
+        || (method as IMethodSymbol)?.OverriddenMethod?.IsTransaction() == true || method.ContainingType.AllCalls()
+            .Any(call => call.Has("Transaction") && method.Is(method.ContainingType.ImplementationOf(call)));
+
     /// <summary>The methods that an interface declares for its callers.</summary>
     public static IEnumerable<IMethodSymbol> Calls(this INamedTypeSymbol actor) => actor.GetMembers().OfType<IMethodSymbol>()
         .Where(

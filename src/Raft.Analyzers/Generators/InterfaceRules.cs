@@ -52,6 +52,8 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Bypassed =
         New("RAFT027", "A command calls a transaction of its own class", Whole);
 
+    public static readonly DiagnosticDescriptor Uncreated = New("RAFT028", "A command may fail to create its actor", Whole);
+
     private static DiagnosticDescriptor New(string id, string title, params string[] tags) =>
         new(id, title, "{0}", "Usage", DiagnosticSeverity.Error, isEnabledByDefault: true,
             helpLinkUri: Rules.Docs, customTags: tags);

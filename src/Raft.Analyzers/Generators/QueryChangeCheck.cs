@@ -1,19 +1,16 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using Carrier = (Microsoft.CodeAnalysis.ISymbol? Symbol, bool IsCopy);
 
 namespace Raft.Analyzers.Generators;
 
 /// <summary>Finds where a query of an actor or a state machine changes the state. It reports only what is certain.</summary>
 /// <param name="graph">The program.</param>
 /// <param name="isState">Whether a member of the query's class holds the state.</param>
-/// <param name="report">Gets the place of a change.</param>
-internal sealed class QueryChangeCheck(CallGraph graph, Func<ISymbol, bool> isState, Action<Location> report)
+/// <param name="report">Gets what is changed.</param>
+internal sealed class QueryChangeCheck(CallGraph graph, Func<ISymbol, bool> isState, Action<IOperation> report)
 {
-    /// <summary>The methods that return an element of a collection.</summary>
-    private static readonly string[] Elements =
-        ["First", "FirstOrDefault", "Last", "LastOrDefault", "Single", "SingleOrDefault", "GetValueOrDefault"];
-
-    private readonly HashSet<ISymbol> _visited = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<Carrier> _visited = [];
 
     public static void Examine(CallGraph graph, INamedTypeSymbol actor, Reporter report)
     {
@@ -21,85 +18,148 @@ internal sealed class QueryChangeCheck(CallGraph graph, Func<ISymbol, bool> isSt
         {
             var why =
                 $"{query.FullName()} is [ReadOnly], so it must not change the state; remove the attribute, or change a copy";
-            new QueryChangeCheck(graph, member => member.IsOfActor("State"), where => report(InterfaceRules.Change, where, why))
-                .Visit(query, carrier: null);
+            new QueryChangeCheck(graph, member => member.IsOfActor("State"), one => report(InterfaceRules.Change, one.Where(), why))
+                .Visit(query);
         }
     }
 
     /// <param name="method">A method that the query runs.</param>
-    /// <param name="carrier">Its parameter that is a part of the state, or the method itself for <c>this</c>.</param>
-    public void Visit(ISymbol method, ISymbol? carrier)
+    /// <param name="carrier">
+    /// Its parameter that is a part of the state, or a new collection of such parts; the method itself for <c>this</c>.
+    /// </param>
+    public void Visit(ISymbol method, Carrier carrier = default)
     {
-        if (!_visited.Add(carrier ?? method)) return;
+        if (!_visited.Add((carrier.Symbol ?? method, carrier.IsCopy))) return;
         foreach (var operation in graph.CodeOf(method).Where(one => !one.IsStored()))
         {
             // An assignment to an element is reported as a change of its collection.
-            var isMember = operation is IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } };
+            var isMember = operation is IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } }
+                or IParameterReferenceOperation;
             if (((isMember && operation.IsAssigned()) || operation.IsChanged()) && IsInState(operation, carrier))
-                report(operation.Where());
+                report(operation);
             Follow(operation, carrier);
         }
     }
 
-    private void Follow(IOperation use, ISymbol? carrier)
+    private void Follow(IOperation use, Carrier carrier)
     {
         var arguments = (use as IInvocationOperation)?.Arguments ?? [];
 
         // Such a flag may be what keeps the method from writing.
         if (arguments.Any(one => one.Value.ConstantValue.Value is bool)) return;
-        var instance = (use as IInvocationOperation)?.Instance ?? (use as IMemberReferenceOperation)?.Instance;
         foreach (var target in graph.TargetsOf(use).Select(CallGraph.KeyOf).OfType<IMethodSymbol>().Where(Symbols.IsInSource))
         {
             // A getter of the state may fill a cache.
-            if (IsObjectInState(instance, carrier) && target.MethodKind != MethodKind.PropertyGet) Visit(target, target);
-            else if (use.IsOnThis() && carrier is not IMethodSymbol) Visit(target, null);
-            foreach (var argument in arguments.Where(one => one.Parameter is not null && IsObjectInState(one.Value, carrier)))
-                Visit(target, target.Parameters[argument.Parameter!.Ordinal]);
+            if (IsObjectInState(use.Receiver(), carrier) && target.MethodKind != MethodKind.PropertyGet)
+                Visit(target, (target, false));
+            else if (use.IsOnThis() && carrier.Symbol is not IMethodSymbol) Visit(target);
+            if (use.Parent is IDelegateCreationOperation function && VisitsState(function, carrier) && target.Parameters.Any())
+                Visit(target, (target.Parameters[0], false));
+            foreach (var argument in arguments.Where(one => one.Parameter is not null))
+            {
+                var isPart = IsObjectInState(argument.Value, carrier);
+                if (isPart || IsCopy(argument.Value, carrier))
+                    Visit(target, (target.Parameters[argument.Parameter!.Ordinal], !isPart));
+            }
         }
     }
 
-    private bool IsObjectInState(IOperation? value, ISymbol? carrier) =>
-        value?.Type?.IsReferenceType == true && IsInState(value, carrier);
+    /// <summary>A struct is a copy, but the value of a dictionary's entry may be an object.</summary>
+    private static bool IsObject(IOperation? value) => value?.Type is { IsReferenceType: true } or { Name: "KeyValuePair" };
 
-    private bool IsInState(IOperation? value, ISymbol? carrier) => value switch
+    private bool IsObjectInState(IOperation? value, Carrier carrier) => IsObject(value) && IsInState(value, carrier);
+
+    private bool IsInState(IOperation? value, Carrier carrier) => value switch
     {
         IConversionOperation { OperatorMethod: null } conversion => IsInState(conversion.Operand, carrier),
+        IPropertyReferenceOperation { Property.IsIndexer: true } element when IsCopy(element.Instance, carrier) =>
+            IsObject(element),
         IMemberReferenceOperation { Member: var member } part => isState(member)
             || (!member.IsGivenUp() && !IsComputed(part) && IsInState(part.Instance, carrier)),
-        IArrayElementReferenceOperation { Indices.Length: 1 } element =>
-            element.Indices[0].Type?.Name != "Range" && IsInState(element.ArrayReference, carrier),
-        IInvocationOperation { TargetMethod: { IsExtensionMethod: true } method } call => Elements.Contains(method.Name)
-            && method.ContainingType.IsOfDotNet() && IsInState(call.Arguments[0].Value, carrier),
-        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => carrier is IMethodSymbol,
-        IParameterReferenceOperation parameter => parameter.Parameter.Is(carrier) && !IsReassigned(parameter),
-        ILocalReferenceOperation local => !IsReassigned(local) && IsObjectInState(SourceOf(local), carrier),
+        IArrayElementReferenceOperation { Indices.Length: 1 } element => !IsSlice(element)
+            && (IsInState(element.ArrayReference, carrier) || (IsObject(element) && IsCopy(element.ArrayReference, carrier))),
+        IInvocationOperation call => Sequences.ReturnsElement(call) && HasParts(Sequences.SourceOf(call), carrier),
+        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } =>
+            carrier.Symbol is IMethodSymbol,
+        IParameterReferenceOperation { Parameter: var parameter } => isState(parameter) || (!IsReassigned(value)
+            && ((parameter.Is(carrier.Symbol) && !carrier.IsCopy) || (IsObject(value) && IsElement(value, parameter, carrier)))),
+        ILocalReferenceOperation local => IsObject(local) && !IsReassigned(local)
+            && (IsObjectInState(ValueOf(local), carrier) || HasParts(CollectionOf(local), carrier)),
         _ => false,
     };
+
+    /// <summary>Whether the elements of a collection are parts of the state.</summary>
+    private bool HasParts(IOperation? collection, Carrier carrier) =>
+        IsInState(collection, carrier) || IsCopy(collection, carrier);
+
+    /// <summary>Whether a value is a new collection, which a query may change, of parts of the state, which it may not.</summary>
+    private bool IsCopy(IOperation? value, Carrier carrier) => value switch
+    {
+        IConversionOperation { OperatorMethod: null } conversion => IsCopy(conversion.Operand, carrier),
+        IInvocationOperation call when Sequences.KeepsElements(call) => HasParts(Sequences.SourceOf(call), carrier),
+        IInvocationOperation { TargetMethod.Name: "Select" or "SelectMany" } call when Sequences.KeepsOrder(call) =>
+            call.Arguments.Last().Value is IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda }
+            && lambda.Body.Operations.LastOrDefault() is IReturnOperation { ReturnedValue: var result }
+            && (call.TargetMethod.Name == "Select" ? IsObjectInState(result, carrier) : HasParts(result, carrier)),
+        IObjectCreationOperation { Arguments.Length: > 0, Type: { } type } created =>
+            type.IsOfDotNet() && type.IsCollection() && created.Arguments[0].Value.Type?.SpecialType != SpecialType.System_Int32
+            && HasParts(created.Arguments[0].Value, carrier),
+        ICollectionExpressionOperation { Elements.Length: > 0 } all => all.Elements.All(
+            one => one is ISpreadOperation spread ? HasParts(spread.Operand, carrier) : IsObjectInState(one, carrier)),
+        IArrayElementReferenceOperation slice => IsSlice(slice) && HasParts(slice.ArrayReference, carrier),
+        IPropertyReferenceOperation { Property.Name: "Values" } values => IsCopy(values.Instance, carrier),
+        IParameterReferenceOperation parameter => carrier.IsCopy && parameter.Parameter.Is(carrier.Symbol) && !IsRefilled(value),
+        ILocalReferenceOperation local => !IsRefilled(local) && IsCopy(ValueOf(local), carrier),
+        _ => false,
+    };
+
+    private static bool IsSlice(IArrayElementReferenceOperation element) => element.Indices[0].Type?.Name == "Range";
+
+    /// <summary>Whether a lambda gets the parts of the state in this parameter.</summary>
+    private bool IsElement(IOperation use, IParameterSymbol parameter, Carrier carrier) => parameter.Ordinal == 0
+        && use.Ancestors().OfType<IAnonymousFunctionOperation>().FirstOrDefault(one => one.Symbol.Is(parameter.ContainingSymbol))
+            is { Parent: { } function }
+        && VisitsState(function, carrier);
+
+    private bool VisitsState(IOperation function, Carrier carrier) => function.User() is IInvocationOperation call
+        && Sequences.VisitsElements(call) && Sequences.SourceOf(call) is var source && source != function
+        && HasParts(source, carrier);
 
     /// <summary>A getter with a body may return a copy.</summary>
     private bool IsComputed(IMemberReferenceOperation part) =>
         part.Member is IPropertySymbol property && graph.CodeOf(property.GetMethod).Any();
 
-    private bool IsReassigned(IOperation variable) => graph.CodeOf(graph.OwnerOf(variable)).Any(other => other.IsAssigned()
-        && other.Kind == variable.Kind && other.Syntax.ToString() == variable.Syntax.ToString());
+    private bool IsReassigned(IOperation variable) => UsesOf(variable).Any(other => other.IsAssigned());
 
-    /// <summary>The value of a variable, or the collection of which it is an element.</summary>
-    private IOperation? SourceOf(ILocalReferenceOperation local) =>
+    /// <summary>A collection that gets other elements may hold copies from then on.</summary>
+    private bool IsRefilled(IOperation variable) => UsesOf(variable).Any(other => other.IsAssigned() || (other.IsChanged()
+        && other.Parent is not IInvocationOperation { TargetMethod.Name: "Sort" or "Reverse" or "Remove" or "RemoveAll" }));
+
+    private IEnumerable<IOperation> UsesOf(IOperation variable) => graph.CodeOf(graph.OwnerOf(variable))
+        .Where(other => other is not ILocalReferenceOperation { IsDeclaration: true } && other.Kind == variable.Kind
+            && ValueFlow.Named(other).Is(ValueFlow.Named(variable)));
+
+    private IVariableDeclaratorOperation? DeclarationOf(ILocalReferenceOperation local) =>
         graph.CodeOf(graph.OwnerOf(local)).OfType<IVariableDeclaratorOperation>().FirstOrDefault(
             one => one.Symbol.Is(local.Local) && one.Syntax.SpanStart < local.Syntax.SpanStart
-                && one.Initializer?.Syntax.Span.Contains(local.Syntax.Span) != true) switch
-        {
-            _ when local.Type?.IsReferenceType != true => null,
-            { Parent: IForEachLoopOperation loop } => loop.Collection,
-            null => LookedUpIn(local),
-            var declared => declared.Initializer?.Value,
-        };
+                && one.Initializer?.Syntax.Span.Contains(local.Syntax.Span) != true);
 
-    /// <summary>The dictionary whose <c>TryGetValue</c> declares a variable.</summary>
-    private IOperation? LookedUpIn(ILocalReferenceOperation local) =>
-        graph.CodeOf(graph.OwnerOf(local)).OfType<ILocalReferenceOperation>()
-            .FirstOrDefault(one => one.IsDeclaration && one.Local.Is(local.Local))?.Parent?.Parent?.Parent
-            is IInvocationOperation { TargetMethod.Name: "TryGetValue" } call && call.TargetMethod.ContainingType.IsOfDotNet()
-            ? call.Instance
-            : null;
+    private IOperation? ValueOf(ILocalReferenceOperation local) => DeclarationOf(local)?.Initializer?.Value;
+
+    /// <summary>The collection whose loop or <c>TryGetValue</c> declares a variable.</summary>
+    private IOperation? CollectionOf(ILocalReferenceOperation local)
+    {
+        var declared = DeclarationOf(local) ?? (IOperation?)graph.CodeOf(graph.OwnerOf(local)).OfType<ILocalReferenceOperation>()
+            .FirstOrDefault(one => one.IsDeclaration && one.Local.Is(local.Local));
+        var owner = declared?.Ancestors()
+            .FirstOrDefault(one => one is not (ITupleOperation or IDeclarationExpressionOperation or IArgumentOperation));
+        var collection = owner switch
+        {
+            IForEachLoopOperation loop => loop.Collection,
+            IInvocationOperation { TargetMethod.Name: "TryGetValue" } call when call.TargetMethod.ContainingType.IsOfDotNet() =>
+                call.Instance,
+            _ => null,
+        };
+        return collection?.Syntax.Span.Contains(local.Syntax.Span) == true ? null : collection;
+    }
 }

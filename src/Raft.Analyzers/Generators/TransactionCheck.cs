@@ -3,27 +3,67 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
 
-/// <summary>Finds a command that calls a transaction of its own class directly, where the attribute has no effect.</summary>
-internal static class TransactionCheck
+/// <summary>Finds a command that calls a transaction on its own object, where the attribute has no effect.</summary>
+internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor)
 {
-    public static bool IsTransaction(this ISymbol method) => method.Has("Transaction") || method.ContainingType.AllCalls()
-        .Any(call => call.Has("Transaction") && method.Is(method.ContainingType.ImplementationOf(call)));
+    /// <summary>The variables, parameters and members that get the actor's object, and the methods that return it.</summary>
+    private readonly HashSet<ISymbol> _holders = new(SymbolEqualityComparer.Default);
 
     public static void Examine(CallGraph graph, INamedTypeSymbol actor, Reporter report)
     {
-        static bool IsDirect(IOperation use) => use.IsOnThis() && !use.IsStored();
-        static bool Begins(IOperation use) => CallGraph.UsedBy(use) is IMethodSymbol method && method.IsTransaction();
+        if (!actor.AndBases().SelectMany(type => type.GetMembers()).Any(ActorSymbols.IsTransaction)) return;
         foreach (var handler in actor.Handlers().Where(handler => !handler.IsTransaction()))
         {
-            foreach (var call in graph.Reach(graph.CodeOf(handler), use => IsDirect(use) && !Begins(use)).Where(IsDirect))
-            {
-                if (Begins(call) && !call.Ancestors().OfType<INameOfOperation>().Any())
-                    report(
-                        InterfaceRules.Bypassed,
-                        call.Where(),
-                        $"{CallGraph.UsedBy(call)!.Name} does not run as a transaction here, so a failure undoes none of its "
-                        + $"calls; mark {handler.FullName()} with [Transaction] too");
-            }
+            foreach (var call in new TransactionCheck(graph, actor).In(handler))
+                report(
+                    InterfaceRules.Bypassed,
+                    call.Where(),
+                    $"{CallGraph.UsedBy(call)!.Name} does not run as a transaction here, so a failure undoes none of its "
+                    + $"calls; mark {handler.FullName()} with [Transaction] too");
         }
     }
+
+    private IEnumerable<IOperation> In(IMethodSymbol handler)
+    {
+        // A constructor may give the object to a service.
+        var creation = actor.InstanceConstructors.SelectMany(one => graph.ToCreate(one)).SelectMany(graph.CodeOf);
+        var created = graph.Reach(creation);
+        while (true)
+        {
+            var code = graph.Reach(graph.CodeOf(handler), Runs, further: use => Runs(use) ? graph.CodeOf(OwnTarget(use)) : []);
+            var holders = code.Concat(created).Where(one => IsSelf(one) && !one.IsStored()).SelectMany(HoldersOf).ToArray();
+            if (holders.All(_holders.Contains))
+                return code.Where(use => Begins(use) && !use.IsStored() && !use.Ancestors().OfType<INameOfOperation>().Any());
+            _holders.UnionWith(holders);
+        }
+    }
+
+    /// <summary>The call of another actor is a message.</summary>
+    private bool Runs(IOperation use) => !use.IsStored() && !Begins(use)
+        && (CallGraph.UsedBy(use)?.ContainingType?.IsActorInterface() != true || IsSelf(use.Receiver()));
+
+    private bool Begins(IOperation use) => OwnTarget(use)?.IsTransaction() == true;
+
+    /// <summary>The actor's method that an operation calls on the actor's object; null for none.</summary>
+    private IMethodSymbol? OwnTarget(IOperation use) => CallGraph.UsedBy(use) is IMethodSymbol method && IsSelf(use.Receiver())
+        ? actor.ImplementationOf(method) ?? method
+        : null;
+
+    private bool IsSelf(IOperation? value) => value switch
+    {
+        null => false,
+        IConversionOperation conversion => IsSelf(conversion.Operand),
+        IConditionalAccessInstanceOperation => IsSelf(value.Ancestors().OfType<IConditionalAccessOperation>()
+            .First(access => !access.Operation.DescendantsAndSelf().Contains(value)).Operation),
+        IConditionalOperation choice => IsSelf(choice.WhenTrue) || IsSelf(choice.WhenFalse),
+        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance, Type: { } type } =>
+            actor.AndBases().Concat(actor.AllInterfaces.Where(ActorSymbols.IsActorInterface))
+                .Any(one => one.OriginalDefinition.Is(type.OriginalDefinition)),
+        _ => (ValueFlow.Named(value) ?? CallGraph.UsedBy(value)) is { } holder && _holders.Contains(CallGraph.KeyOf(holder)),
+    };
+
+    private IEnumerable<ISymbol> HoldersOf(IOperation self) => self.User() is { } user
+        ? ValueFlow.HoldersOf(graph, self, user)
+            .Select(holder => CallGraph.KeyOf((holder as IMethodSymbol)?.AssociatedSymbol ?? holder))
+        : [];
 }

@@ -22,7 +22,15 @@ public sealed class ReplicatedActorAnalyzerTests
     ];
 
     [Theory]
-    [InlineData("", "int _count;", "RAFT007: Cart._count is not replicated; move it into the state, or mark it with [NotStored]")]
+    [InlineData(
+        "",
+        "int _count; int Do() => ++_count;",
+        "RAFT007: Cart._count is not replicated; move it into the state, or mark")]
+    [InlineData("", "TimeProvider _clock = clock;", "RAFT007: Cart._clock is not replicated; make it readonly")]
+    [InlineData(
+        "",
+        "void Do() => shared = null;",
+        "RAFT007: Cart.shared is not replicated; move it into the state, or into a field")]
     [InlineData("", "int Count { get; set; }", "RAFT007: Cart.Count")]
     [InlineData("", "readonly List<int> _all = []; void Do() => _all.Add(1);", "RAFT007: Cart._all")]
     [InlineData("", "readonly Dictionary<int, int> _all = []; void Do() => _all[1]++;", "RAFT007: Cart._all")]
@@ -81,6 +89,10 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("static int[][] All = []; public List<int[]> Own { get; } = [.. All];", "")]
     [InlineData("public record Row(List<int> All, int N); static Row One; public Row Own { get; } = One with { N = 1 };", "")]
     [InlineData("public record Row(List<int> All); static List<int> None = []; public Row Own { get; } = new(None);", "")]
+    [InlineData(
+        "public class Tier { public static Tier Top = new(); public int N { get; private set; } void Up() => N++; } "
+        + "public Tier Own;",
+        "void Do() => State.Own = CartState.Tier.Top;")]
     public async Task A_mutable_object_that_all_actors_would_share_is_reported(string state, string actor) => Assert.StartsWith(
         "RAFT026: Each actor would store what the others have changed in ",
         Assert.Single(await WarningsAsync(state, actor)),
@@ -103,6 +115,10 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData(Items, "void Do() => State.Items.Add(Defaults.Shared.Items[0]);")]
     [InlineData("static readonly int[] Some = [1]; public int[] Own { get; } = Some[..];", "")]
     [InlineData("", "record Answer(List<int> All); static List<int> None = []; Answer Do() => new(None);")]
+    [InlineData(
+        "public class Tier { public static Tier Top = new(); Tier() => N = 1; public int N { get; private set; } } "
+        + "public Tier Own;",
+        "void Do() => State.Own = CartState.Tier.Top;")]
     public async Task One_that_is_copied_or_cannot_change_is_not(string state, string actor) =>
         Assert.Empty(await WarningsAsync(state, actor));
 

@@ -9,6 +9,11 @@ public sealed class TransactionCheckTests
     [InlineData("public Task Close() => Help(); Task Help() => Pay();")]
     [InlineData("public Task Close() { Task Later() => ((ICart)this).Pay(); return Later(); }")]
     [InlineData("public Task Close() => Twice(Pay); static async Task Twice(Func<Task> step) => await step();")]
+    [InlineData("public Task Close() => ((ICart)this).Ship();")]
+    [InlineData("public Task Close() { ICart me = this; return me.Pay(); }")]
+    [InlineData("public Task Close() => this.ShipAll();")]
+    [InlineData("public Task Close() => new Clerk(this).Go();")]
+    [InlineData("readonly Clerk _clerk; public Cart() => _clerk = new(this); public Task Close() => _clerk.Go();")]
     public async Task A_command_that_calls_a_transaction_of_its_own_class_is_reported(string members) =>
         Assert.Equal(["RAFT027"], await ProblemsAsync(members));
 
@@ -17,6 +22,9 @@ public sealed class TransactionCheckTests
     [InlineData("[Transaction] public Task Close() => Help(); Task Help() => Pay();")]
     [InlineData("public Task Close() => Context.Get<ICart>(\"other\").Pay();")]
     [InlineData("public async Task Close() => Context.StartTimer(\"t\", TimeSpan.Zero, TimeSpan.FromSeconds(1), () => Pay());")]
+    [InlineData("public Task Close() => Context.Get<ICart>(\"other\").ShipAll();")]
+    [InlineData(
+        "public Task Close() => Help(this, Context.Get<ICart>(\"other\")); static Task Help(ICart me, ICart to) => to.Pay();")]
     public async Task A_call_that_runs_as_a_transaction_is_not(string members) => Assert.Empty(await ProblemsAsync(members));
 
     private static Task<IEnumerable<string>> ProblemsAsync(string members)
@@ -27,8 +35,15 @@ public sealed class TransactionCheckTests
             using Raft.ReplicatedActors;
             using Raft.ReplicatedActors.Typed;
 
-            interface ICart : IActor { [Transaction] Task Pay(); Task Close(); }
-            class Cart : ReplicatedActor<int>, ICart { public async Task Pay() => State++; {{members}} }
+            interface ICart : IActor { [Transaction] Task Pay(); Task Ship(); Task Close(); }
+            static class Carts { public static Task ShipAll(this ICart cart) => cart.Ship(); }
+            class Clerk(ICart cart) { public Task Go() => cart.Ship(); }
+            class Cart : ReplicatedActor<int>, ICart
+            {
+                public async Task Pay() => State++;
+                [Transaction] public async Task Ship() => State++;
+                {{members}}
+            }
             """;
         return ActorDiagnostics.IdsAsync(source);
     }
