@@ -50,6 +50,7 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
     {
         IObjectCreationOperation or ICollectionExpressionOperation or IFieldReferenceOperation { Field.IsStatic: true } => true,
         IPropertyReferenceOperation { Property.IsStatic: true } => true,
+        IInstanceReferenceOperation self => self.ReferenceKind == InstanceReferenceKind.ImplicitReceiver,
         IInvocationOperation call => call.TargetMethod.Name is "ToDictionary" or "ToHashSet",
         IMemberReferenceOperation { Instance: IParameterReferenceOperation owner } => IsCommand(owner),
         IParameterReferenceOperation parameter when IsCommand(parameter) => true,
@@ -68,7 +69,7 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
         IArrayElementReferenceOperation element => ChoosesByIndex(element, element.Indices[0], value),
         IInvocationOperation { TargetMethod.Name: "AddRange" or "InsertRange" } when FilledBy(user) is { } list =>
             list is not ILocalReferenceOperation && list != value && !IsSorted(list) && !list.Type!.IsImmutable(),
-        _ when !IsSequence(value.Type) || IsTable(value.Unconverted().Type) => false,
+        _ when !IsSequence(value.Unconverted().Type) => false,
         IAssignmentOperation { Target: not (ILocalReferenceOperation or IParameterReferenceOperation) } set =>
             set.Value == value && !IsSorted(set.Target) && matters(value),
         IObjectCreationOperation created => !created.Type!.IsCollection() && matters(created),

@@ -96,7 +96,7 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
         use.Parent is ISimpleAssignmentOperation set && set.Target == use ? null : Named(use);
 
     /// <summary>Returns what is assigned or passed to a variable, with null for each unknown value.</summary>
-    private IEnumerable<IOperation?> ValuesOf(ISymbol variable)
+    public IEnumerable<IOperation?> ValuesOf(ISymbol variable)
     {
         var assigned = _assignments[variable].Select(set =>
             (set as ISimpleAssignmentOperation)?.Value ?? (set as IVariableInitializerOperation)?.Value);

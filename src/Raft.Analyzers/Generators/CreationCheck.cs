@@ -100,7 +100,8 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
         IInvocationOperation { Instance: { Type.SpecialType: SpecialType.System_String } text } => IsArgument(text),
         IMemberReferenceOperation part => IsArgument(part),
         ILocalReferenceOperation or IParameterReferenceOperation => IsArgument(value)
-            || new ValueFlow(graph, code).OriginsOf(value)?.Any(one => MayBeInitial(one, member, depth + 1)) == true,
+            || new ValueFlow(graph, code).ValuesOf(ValueFlow.Named(value)!)
+                .Any(one => one is not null && MayBeInitial(one, member, depth + 1)),
         _ => false,
     };
 
