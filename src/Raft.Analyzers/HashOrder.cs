@@ -49,7 +49,7 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
     private bool IsNew(IOperation value) => value.Unconverted() switch
     {
         IObjectCreationOperation or ICollectionExpressionOperation or IFieldReferenceOperation { Field.IsStatic: true } => true,
-        IPropertyReferenceOperation { Property.IsStatic: true } => true,
+        IObjectOrCollectionInitializerOperation or IPropertyReferenceOperation { Property.IsStatic: true } => true,
         IInstanceReferenceOperation self => self.ReferenceKind == InstanceReferenceKind.ImplicitReceiver,
         IInvocationOperation call => call.TargetMethod.Name is "ToDictionary" or "ToHashSet",
         IMemberReferenceOperation { Instance: IParameterReferenceOperation owner } => IsCommand(owner),

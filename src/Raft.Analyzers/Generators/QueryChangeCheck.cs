@@ -18,8 +18,8 @@ internal sealed class QueryChangeCheck(CallGraph graph, Func<ISymbol, bool> isSt
         {
             var why =
                 $"{query.FullName()} is [ReadOnly], so it must not change the state; remove the attribute, or change a copy";
-            new QueryChangeCheck(graph, member => member.IsOfActor("State"), one => report(InterfaceRules.Change, one.Where(), why))
-                .Visit(query);
+            void Report(IOperation change) => report(InterfaceRules.Change, change.Where(), why);
+            new QueryChangeCheck(graph, member => member.IsOfActor("State"), Report).Visit(query);
         }
     }
 
