@@ -43,6 +43,9 @@ internal sealed class StateMachineLink(
     /// <summary>Whether effects wait for a log time after that of this entry.</summary>
     public bool HasTimers { get; private set; }
 
+    /// <inheritdoc cref="CommitPosition.ApplyBuild"/>
+    public ulong ApplyBuild => Capabilities.ApplyBuild;
+
     /// <summary>Whether the state machine decides commands before the log.</summary>
     public bool Decides => Capabilities.Deciding is not null;
 

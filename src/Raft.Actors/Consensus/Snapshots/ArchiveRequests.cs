@@ -94,6 +94,6 @@ internal sealed class ArchiveRequests(
         Voters = [.. state.Members.Current.Voters.Select(voter => new Incarnation(voter.Node, voter.Journal))],
         Outgoing = [.. state.Members.Current.Outgoing.Select(voter => new Incarnation(voter.Node, voter.Journal))],
         Receipt = _receipt?.Head.Last == last ? _receipt : _receipt = signed?.ReceiptOf(last),
-        ApplyBuild = machine.Capabilities.ApplyBuild,
+        ApplyBuild = machine.ApplyBuild,
     };
 }

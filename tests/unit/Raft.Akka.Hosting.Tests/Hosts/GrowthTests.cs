@@ -58,7 +58,9 @@ public sealed class GrowthTests : IDisposable
     {
         string[] ofSecond = ["NodeId=n2", $"Members=n2=127.0.0.1:{_port + 1}"];
         await using (var sole = await StartAsync(wasPlaced)) await sole.Actors.Get<ICounter>("a").Add(1);
-        await using (var sole = await StartAsync(secondWasPlaced, ofSecond)) await sole.Actors.Get<ICounter>("a").Add(20);
+        await using (var sole = await StartAsync(secondWasPlaced, [.. ofSecond, $"Data={_root.File("second")}"]))
+            await sole.Actors.Get<ICounter>("a").Add(20);
+        Directory.Move(_root.File("second/n2"), _root.File("data/n2"));
 
         var nodes = await StartAllAsync(isPlaced, "Client:RequestTimeout=3s", "Actors:StartTimeout=1s");
         await using (Service n1 = nodes[0], n2 = nodes[1], n3 = nodes[2])

@@ -21,7 +21,7 @@ internal static partial class Samples
         ];
     }
 
-    /// <summary>Puts reports with a dispute and the hash of a typed state, and a build, before the earlier samples.</summary>
+    /// <summary>Puts a dispute, the hash of a typed state, a build and a group that was left out before the earlier samples.</summary>
     private static object[] WithDispute(IReadOnlyList<object> earlier)
     {
         T First<T>() => earlier.OfType<T>().First();
@@ -38,6 +38,7 @@ internal static partial class Samples
             append with { Comparison = comparison },
             First<EntriesLent>() with { Append = First<EntriesLent>().Append with { Comparison = comparison } },
             First<AppendAccepted>() with { Report = report },
+            First<JournalBegun>() with { IsLeftOut = true },
             First<CommitPosition>() with { ApplyBuild = 8 },
             .. earlier,
         ];
