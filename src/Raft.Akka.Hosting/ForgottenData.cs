@@ -20,7 +20,7 @@ internal static class ForgottenData
         var (data, own) = (settings.Data, Path.Combine(settings.Data, node));
         if (settings.Postgres is null && new JournalMove(own).IsDone)
             throw new RaftConfigurationException($"The journal of {own} is in PostgreSQL. Set Raft:Postgres; {ToBeginEmpty}");
-        if (!Directory.Exists(data) || Directory.Exists(own)) return;
+        if (!Directory.Exists(data) || HasJournal(own)) return;
         if (HasJournal(data))
             throw new RaftConfigurationException($"{data} has a journal, but Raft:Data must have a folder for each node. "
                 + (Path.GetFileName(Path.TrimEndingDirectorySeparator(data)) == node
@@ -28,10 +28,12 @@ internal static class ForgottenData
                     : $"Move its files to {own}, and keep the node's id."));
 
         var folders = Directory.EnumerateDirectories(data).Order(StringComparer.Ordinal).ToArray();
-        string[] stored = [.. folders.Where(HasJournal).Select(folder => Path.GetFileName(folder))];
+        string[] stored = [.. folders.Where(HasJournal).Select(NodeOf)];
         if (stored is [] && folders.FirstOrDefault(folder => HasJournal(Path.Combine(folder, node))) is { } deeper)
             throw new RaftConfigurationException($"{deeper} has the journal of {node}. Set Raft:Data to it; {ToBeginEmpty}");
-        if (stored is not [var other, ..]) return;
+
+        // Whoever has set the node's folder aside wants it to be refilled or restored.
+        if (stored is not [var other, ..] || stored.Contains(node)) return;
         if (isSole)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {other}, and none of {node}. Set Raft:NodeId to {other}; {ToBeginEmpty}");
@@ -40,6 +42,20 @@ internal static class ForgottenData
         if (settings.Members.Count > 0 && !settings.Members.Any(member => stored.Contains(member.Id.Value)))
             throw new RaftConfigurationException(
                 $"{data} has the journal of {other}, which Raft:Members does not name. To keep its data, call one member "
-                + $"{other}; {ToBeginEmpty}");
+                + $"{other}; or if {node} replaces it or is to begin empty, move its folder out of Raft:Data.");
+    }
+
+    /// <summary>A folder may have been renamed, so its name counts only if its journal does not tell.</summary>
+    private static string NodeOf(string folder)
+    {
+        try
+        {
+            var owners = SqliteServiceJournals.AreIn(folder) ? new SqliteServiceJournals().OwnersIn(folder) : [];
+            return owners.Select(owner => owner.Node?.Value).FirstOrDefault(node => node is not null) ?? Path.GetFileName(folder);
+        }
+        catch (UnusableJournalException)
+        {
+            return Path.GetFileName(folder);
+        }
     }
 }

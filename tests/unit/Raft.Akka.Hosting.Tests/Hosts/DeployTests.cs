@@ -89,6 +89,28 @@ public sealed class DeployTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task An_empty_folder_with_its_new_name_does_not_let_a_renamed_node_start()
+    {
+        await (await StartAsync<First>()).DisposeAsync();
+        Directory.CreateDirectory(_root.File("data/web"));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>("NodeId=web"));
+
+        Assert.Contains("Set Raft:NodeId to n1;", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_starts_beside_its_folder_that_was_set_aside()
+    {
+        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+        Directory.Move(_root.File("data/n1"), _root.File("data/n1.old"));
+
+        await using var again = await StartAsync<First>();
+
+        Assert.Empty(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_node_is_refused_a_folder_with_the_journal_of_another_node()
     {
         await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
