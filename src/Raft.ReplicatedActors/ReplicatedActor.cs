@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors;
 
@@ -102,11 +103,11 @@ public abstract class ReplicatedActor
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
 
-    /// <summary>Gives a new actor a state that it shares with nothing.</summary>
+    /// <summary>Gives a new actor a state that shares no mutable object with that of another.</summary>
     internal abstract void CopyNewState(IRaftCodec codec);
 
-    /// <summary>Returns the bytes of the state, and those of another new one.</summary>
-    internal abstract (ReadOnlyMemory<byte> Own, ReadOnlyMemory<byte> Another) WriteBesideNewState(IRaftCodec codec);
+    /// <summary>Returns whether another new state would differ from this one, as by a random id.</summary>
+    internal abstract bool DiffersFromNewState(IStateCodec codec);
 
     /// <summary>Lets the object work on a copy of its new state.</summary>
     /// <returns>What gives it the state back that its constructor has set, or else another new one.</returns>
@@ -190,7 +191,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     /// <summary>The state as it was last read or written.</summary>
     private volatile StoredState? _stored;
 
-    /// <summary>The state. A new actor has a copy of <see cref="NewState"/>. A query that changes it fails.</summary>
+    /// <summary>The state, at first <see cref="NewState"/> or a copy of it. A query that changes it fails.</summary>
     /// <exception cref="InvalidOperationException">The calling code does not belong to the handler that is running.</exception>
     protected TState State
     {
@@ -231,7 +232,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
 
     internal sealed override void CopyNewState(IRaftCodec codec)
     {
-        if (Own is not { } state || HasNoParts) return;
+        // A copy would equal no constant, lack what is not stored, and have run the getters.
+        if (Own is not { } state || HasNoParts || (Assignments == 0 && !SharedObjects.AreIn(state, NewState()))) return;
         try
         {
             var written = codec is IStateCodec states ? states.WriteState(state, unknown: null) : codec.Write(state);
@@ -243,8 +245,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         }
     }
 
-    internal sealed override (ReadOnlyMemory<byte> Own, ReadOnlyMemory<byte> Another) WriteBesideNewState(IRaftCodec codec) =>
-        (codec.Write(Own), codec.Write(NewState()));
+    internal sealed override bool DiffersFromNewState(IStateCodec codec) =>
+        codec.HashOf(Own) is var own && own != codec.HashOf(NewState()) && own == codec.HashOf(Own);
 
     internal sealed override Action LendNewState(IRaftCodec codec)
     {

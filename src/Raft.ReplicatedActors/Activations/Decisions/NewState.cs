@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations.Decisions;
 
@@ -18,7 +19,7 @@ internal static class NewState
 
     public static Handled Of(ActorJob job, ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
-        var isNew = job.HasNewState(actor) && !ShowsDrawnValue(job, actor, result.Span);
+        var isNew = job.HasNewState(actor) && !HasUsedDrawnState(job, actor);
         var (state, shape) = actor.Unreadable is null ? job.SaveState(actor) : (default, Versions(job).Current);
         var change = Changes.Of(job, state, shape, context, isNew);
         if (actor.Unreadable is { } why && !change.IsDeleted) throw why;
@@ -47,24 +48,12 @@ internal static class NewState
 
     private static StateVersions Versions(ActorJob job) => job.Catalog.Shapes.StatesOf(job.Kind);
 
-    /// <summary>
-    /// Whether a result has a value that another new state lacks, such as a random id. Its caller relies on it being stored.
-    /// </summary>
-    private static bool ShowsDrawnValue(ActorJob job, ReplicatedActor actor, ReadOnlySpan<byte> result)
+    /// <summary>Whether the handler may have passed on an initial value, such as a random id, that only this state has.</summary>
+    private static bool HasUsedDrawnState(ActorJob job, ReplicatedActor actor)
     {
-        if (result.IsEmpty) return false;
+        if (!actor.HasUsedState) return false;
         using var rows = Versions(job).HasRows ? RowScopes.EnterNone() : default(RowScopes.Entered?);
-        var (own, another) = actor.WriteBesideNewState(job.Catalog.Codec);
-        if (own.Span.SequenceEqual(another.Span)) return false;
-        if (Versions(job).Current.Shape.Types is null) return true;
-        Utf8JsonReader mine = new(own.Span), other = new(another.Span);
-        while (mine.Read())
-        {
-            var isSame = other.Read() && mine.ValueSpan.SequenceEqual(other.ValueSpan);
-            if (!isSame && result.IndexOf(mine.ValueSpan) >= 0) return true;
-        }
-
-        return false;
+        return actor.DiffersFromNewState((IStateCodec)job.Catalog.Codec);
     }
 
     private static Handled Complete(ActorJob job, Handled handled, object? state)

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
@@ -7,7 +9,8 @@ namespace Raft.ReplicatedActors.Tests.States;
 /// <summary>An actor begins with its first change, from a state of its own, and takes none after its deletion.</summary>
 public sealed class ExistenceTests : IDisposable
 {
-    private readonly Bank _bank = new(actors => actors.Add<Basket>().Add<Member>().Add<Ticket>(), decides: true);
+    private readonly Bank _bank =
+        new(actors => actors.Add<Basket>().Add<Member>().Add<Ticket>().Add<Order>().Add<Draft>().Add<Folder>(), decides: true);
 
     private ActorHandle<Basket> Ann => _bank.Actors.Get<Basket>("ann");
 
@@ -34,8 +37,8 @@ public sealed class ExistenceTests : IDisposable
     [Theory]
     [InlineData("id", true)]
     [InlineData("link", true)]
-    [InlineData("owner", false)]
-    public async Task A_random_initial_value_is_stored_once_a_command_returns_it(string member, bool creates)
+    [InlineData("name", false)]
+    public async Task A_random_initial_value_is_stored_once_a_command_uses_the_state(string member, bool creates)
     {
         var ticket = _bank.Actors.Get<Ticket>("7");
 
@@ -75,6 +78,27 @@ public sealed class ExistenceTests : IDisposable
         Assert.Equal("0: tea", await _bank.Actors.Get<Basket>("bob").AskAsync(new Run(["add"])));
         Assert.Empty(BasketState.Empty.Items);
     }
+
+    [Fact]
+    public async Task A_new_state_with_a_shared_part_is_copied()
+    {
+        await _bank.Actors.Get<Folder>("ann").AskAsync(new Run(["secret"]));
+
+        Assert.Equal("tea", await _bank.Actors.Get<Folder>("bob").AskAsync(new Run(["tea"])));
+    }
+
+    [Fact]
+    public async Task A_new_state_that_can_not_change_is_the_constant_itself()
+    {
+        var order = _bank.Actors.Get<Order>("7");
+
+        Assert.Equal("placed", await order.AskAsync(new Run(["tea"])));
+        Assert.Equal("already placed", await order.AskAsync(new Run(["tea"])));
+    }
+
+    [Fact]
+    public async Task A_new_state_of_its_own_reaches_the_first_command_as_it_was_made() =>
+        Assert.Equal("created: 2", await _bank.Actors.Get<Draft>("7").AskAsync(new Run(["tea", "jam"])));
 
     [Fact]
     public async Task A_new_state_need_not_be_valid_before_its_first_command() =>
@@ -167,6 +191,63 @@ public sealed class ExistenceTests : IDisposable
         };
     }
 
+    public sealed record OrderState(IReadOnlyList<string> Items)
+    {
+        public static OrderState Empty { get; } = new([]);
+    }
+
+    public sealed class Order : ReplicatedActor<OrderState>
+    {
+        public string Handle(Run run)
+        {
+            if (State != OrderState.Empty) return "already placed";
+            State = new OrderState(run.Steps);
+            return "placed";
+        }
+
+        protected override OrderState NewState() => OrderState.Empty;
+    }
+
+    public sealed class DraftState
+    {
+        private readonly Dictionary<string, int> _known = [];
+
+        public List<string> Items { get; } = [];
+
+        public StoredList<Line> Lines { get; } = [];
+
+        [JsonIgnore]
+        public List<string> Pending { get; } = [];
+
+        public int Total => _known.TryAdd("total", Items.Count) ? Items.Count : _known["total"];
+    }
+
+    public sealed class Draft : ReplicatedActor<DraftState>
+    {
+        public string Handle(Run run)
+        {
+            State.Items.AddRange(run.Steps);
+            return $"{string.Join(',', State.Pending)}: {State.Total}";
+        }
+
+        protected override DraftState NewState() => new() { Pending = { "created" } };
+    }
+
+    public sealed record FolderState(ImmutableList<List<string>> Pages);
+
+    public sealed class Folder : ReplicatedActor<FolderState>
+    {
+        private static readonly List<string> Blank = [];
+
+        public string Handle(Run run)
+        {
+            State.Pages[0].AddRange(run.Steps);
+            return string.Join(',', State.Pages[0]);
+        }
+
+        protected override FolderState NewState() => new([Blank]);
+    }
+
     public sealed class MemberState
     {
         public string Email { get; set => field = value.Contains('@') ? value : throw new FormatException(); } = "";
@@ -186,8 +267,6 @@ public sealed class ExistenceTests : IDisposable
     {
         public Guid Id { get; set; } = Guid.NewGuid();
 
-        public string Owner { get; set; } = "nobody";
-
         public StoredList<Line> Lines { get; } = [];
     }
 
@@ -200,8 +279,8 @@ public sealed class ExistenceTests : IDisposable
         public string Handle(Show show) => show.Member switch
         {
             "id" => $"{State.Id}",
-            "link" => $"/tickets/{State.Id}",
-            _ => State.Owner,
+            "link" => $"/tickets/{State.Id:N}",
+            _ => Context.Name,
         };
     }
 }
