@@ -56,9 +56,9 @@ internal sealed class CallGraph
     /// <summary>Returns the methods and initializers that an operation may run.</summary>
     public IEnumerable<ISymbol> TargetsOf(IOperation operation) => operation switch
     {
-        IInvocationOperation call => WithHeirs(call.TargetMethod, call.IsVirtual ? call.Instance : null),
-        IMethodReferenceOperation group => WithHeirs(group.Method, group.IsVirtual ? group.Instance : null),
-        IPropertyReferenceOperation use => AccessorsOf(use).SelectMany(accessor => WithHeirs(accessor, use.Instance)),
+        IInvocationOperation call => WithHeirs(call.TargetMethod, call.IsVirtual ? call.Instance?.Type : null),
+        IMethodReferenceOperation group => WithHeirs(group.Method, group.IsVirtual ? group.Instance?.Type : null),
+        IPropertyReferenceOperation use => AccessorsOf(use).SelectMany(accessor => WithHeirs(accessor, use.Instance?.Type)),
         IObjectCreationOperation { Constructor: { } constructor } created => ToCreate(constructor, created.Initializer),
         IBinaryOperation { OperatorMethod: { } method } => [method],
         IUnaryOperation { OperatorMethod: { } method } => [method],
@@ -118,11 +118,12 @@ internal sealed class CallGraph
         if (use.IsAssigned() && use.Property.SetMethod is { } setter) yield return setter;
     }
 
-    private IEnumerable<ISymbol> WithHeirs(ISymbol member, IOperation? instance) =>
-        instance?.Type is { } type && _heirs.TryGetValue(KeyOf(member), out var heirs)
+    /// <summary>Returns a member, and what overrides or implements it for an object of a type.</summary>
+    public IEnumerable<ISymbol> WithHeirs(ISymbol member, ITypeSymbol? type) =>
+        type is not null && _heirs.TryGetValue(KeyOf(member), out var heirs)
             ? heirs.Where(heir => type is not INamedTypeSymbol { TypeKind: TypeKind.Class } named
                     || heir.ContainingType.AndBases().Any(one => one.OriginalDefinition.Is(named.OriginalDefinition)))
-                .SelectMany(heir => WithHeirs(heir, instance)).Prepend(member)
+                .SelectMany(heir => WithHeirs(heir, type)).Prepend(member)
             : [member];
 
     private void Add(ISymbol owner, IOperation block)

@@ -39,26 +39,52 @@ internal sealed class DeterminismCheck
     /// <param name="hasCultures">Whether the program takes its culture from the machine.</param>
     public void Examine(Reporter report, bool hasCultures)
     {
-        var flow = new ValueFlow(_graph, _changing.Union(_saving));
-        foreach (var (operation, isSaving) in _changing.Select(one => (one, false)).Concat(_saving.Select(one => (one, true))))
+        var mistakes = MistakesIn(_changing, _saving, hasCultures).ToArray();
+        foreach (var (rule, where, what) in mistakes) report(rule, where, what, _machine.Name);
+
+        // What a command runs itself is not mended by hiding a property from JSON.
+        foreach (var (property, getter) in ResultGetters())
+        {
+            var code = Reach(_graph.CodeOf(getter));
+            foreach (var (rule, where, what) in MistakesIn(code, [], hasCultures, getter).Except(mistakes))
+                report(Rules.InResult(rule), where, what, _machine.Name, property.FullName());
+        }
+
+        ExamineFields(report);
+        ExamineQueries(report);
+    }
+
+    private IEnumerable<(DiagnosticDescriptor Rule, Location Where, string What)> MistakesIn(
+        List<IOperation> code, List<IOperation> saving, bool hasCultures, ISymbol? getter = null)
+    {
+        var entry = getter is null ? null : CallGraph.KeyOf(getter);
+        var flow = new ValueFlow(_graph, code.Union(saving), entry);
+        foreach (var (operation, isSaving) in code.Select(one => (one, false)).Concat(saving.Select(one => (one, true))))
         {
             // Snapshots need not be equal, but each node must read those of the others.
             if (Members.Find(operation) is not var (rule, what) || (rule.Equals(Rules.Culture) ? !hasCultures : isSaving))
                 continue;
             if (isSaving && CallGraph.UsedBy(operation) is IMethodSymbol method && Members.SortsText(method)) continue;
-            if (Members.HasEffect(operation, rule) || Matters(flow, operation))
-                report(rule, operation.Where(), what, _machine.Name);
+            if (Members.HasEffect(operation, rule) || Matters(flow, operation)) yield return (rule, operation.Where(), what);
         }
 
-        var order = new HashOrder(_graph, new ValueFlow(_graph, _changing), matters: value => Matters(flow, value));
-        foreach (var table in _changing)
+        var order = new HashOrder(_graph, new ValueFlow(_graph, code, entry), matters: value => Matters(flow, value));
+        foreach (var table in code)
         {
             foreach (var effect in order.EffectsOf(table))
-                report(Rules.Hashes, effect.Where(), $"The order of a {table.Type!.Name}", _machine.Name);
+                yield return (Rules.Hashes, effect.Where(), $"The order of a {table.Type!.Name}");
         }
+    }
 
-        ExamineFields(report);
-        ExamineQueries(report);
+    /// <summary>Replicas compare the JSON of their results. What another codec writes is unknown.</summary>
+    private IEnumerable<(IPropertySymbol Property, ISymbol Getter)> ResultGetters()
+    {
+        var typed = _machine.AndBases().FirstOrDefault(one => one.IsNamed("Raft.Actors.StateMachines", "RaftStateMachine"));
+        var hasOtherCodec = _machine.AndBases().SelectMany(type => type.InstanceConstructors).SelectMany(_graph.CodeOf).Any(
+            one => one is IArgumentOperation { Parameter.Type.Name: "IRaftCodec", Parent: IInvocationOperation call } codec
+                && IsConstructor(call.TargetMethod)
+                && codec.Value.Unconverted().Type is { Name: not ("IRaftCodec" or "JsonRaftCodec") });
+        return typed is null || hasOtherCodec ? [] : WrittenGetters.Of(typed.TypeArguments[1], _graph);
     }
 
     /// <summary>A check at run time would cost each query as much as a snapshot.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.CodeAnalysis;
 
 namespace Raft.Analyzers;
@@ -39,6 +40,15 @@ internal static class Rules
         "A state machine depends on hash codes",
         "{0} differs between the replicas of {1}; sort first, as with Order(StringComparer.Ordinal), or use a sorted "
         + "collection, and for a hash use XxHash3 or SHA256");
+
+    /// <summary>Returns a rule with the message for a getter of a result, which has no CommandContext.</summary>
+    public static DiagnosticDescriptor InResult(DiagnosticDescriptor rule) => New(
+        rule.Id,
+        rule.Title.ToString(CultureInfo.InvariantCulture),
+        "{0} makes {2} differ between the replicas of {1}, which compare the JSON of their results; mark the property "
+        + "[JsonIgnore], or make it a method"
+        + (rule.Equals(Culture) ? ", or use CultureInfo.InvariantCulture, or StringComparer.Ordinal to sort" : "")
+        + (rule.Equals(Hashes) ? ", or sort first, and for a hash use XxHash3 or SHA256" : ""));
 
     private static DiagnosticDescriptor New(string id, string title, string message) => new(
         id,

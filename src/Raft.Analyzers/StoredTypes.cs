@@ -55,7 +55,7 @@ internal sealed class StoredTypes(ProgramFacts facts, Reporter report)
         }
     }
 
-    private static IEnumerable<(ITypeSymbol Type, bool HasName)> DerivedTypes(INamedTypeSymbol type)
+    public static IEnumerable<(ITypeSymbol Type, bool HasName)> DerivedTypes(ITypeSymbol type)
     {
         foreach (var arguments in type.Attributes("JsonDerivedType").Select(attribute => attribute.ConstructorArguments))
         {

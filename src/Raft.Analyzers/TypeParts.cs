@@ -36,14 +36,17 @@ internal static class TypeParts
     };
 
     /// <summary>Returns a type and its parts at any depth.</summary>
-    public static IEnumerable<ITypeSymbol> Within(ITypeSymbol root)
+    public static IEnumerable<ITypeSymbol> Within(ITypeSymbol root) => Within(root, Of);
+
+    /// <summary>Returns a type and, at any depth, the parts that a function names.</summary>
+    public static IEnumerable<ITypeSymbol> Within(ITypeSymbol root, Func<ITypeSymbol, IEnumerable<ITypeSymbol>> partsOf)
     {
         var (seen, open) = (new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default), new Queue<ITypeSymbol>([root]));
         while (open.Count > 0 && seen.Count < MaxTypes)
         {
             if (open.Dequeue() is var type && !seen.Add(type)) continue;
             yield return type;
-            foreach (var part in Of(type)) open.Enqueue(part);
+            foreach (var part in partsOf(type)) open.Enqueue(part);
         }
     }
 

@@ -6,7 +6,8 @@ namespace Raft.Analyzers;
 /// <summary>Follows a value through expressions, variables, members, arguments and results.</summary>
 /// <param name="graph">The compilation.</param>
 /// <param name="code">The code in which uses count.</param>
-internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
+/// <param name="entry">A method whose result leaves the code, even if the code calls it too; null for none.</param>
+internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code, ISymbol? entry = null)
 {
     private readonly ILookup<ISymbol, IOperation> _uses = code
         .SelectMany(use => graph.TargetsOf(use).Append(ReadBy(use)).OfType<ISymbol>().Select(used => (Used: used, Use: use)))
@@ -14,8 +15,8 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code)
 
     private readonly ILookup<ISymbol?, IOperation> _assignments = code.ToLookup(AssignedBy, SymbolEqualityComparer.Default);
 
-    /// <summary>Whether the code calls a method.</summary>
-    public bool IsCalled(ISymbol method) => _uses.Contains(CallGraph.KeyOf(method));
+    /// <summary>Whether the code calls a method, other than the entry.</summary>
+    public bool IsCalled(ISymbol method) => _uses.Contains(CallGraph.KeyOf(method)) && !CallGraph.KeyOf(method).Is(entry);
 
     /// <summary>Returns where the code reads a variable or a member, or calls a method.</summary>
     public IEnumerable<IOperation> UsesOf(ISymbol symbol) => _uses[CallGraph.KeyOf(symbol)];

@@ -313,7 +313,7 @@ public sealed class StateMachineAnalyzerTests
         ];
     }
 
-    private static CSharpCompilation Compile(string name, string source) => CSharpCompilation.Create(
+    internal static CSharpCompilation Compile(string name, string source) => CSharpCompilation.Create(
         name,
         [
             CSharpSyntaxTree.ParseText($"""
