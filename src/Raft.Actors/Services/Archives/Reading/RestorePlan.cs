@@ -13,10 +13,10 @@ namespace Raft.Actors.Archives.Reading;
 internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, RestorePoint Point)
 {
     /// <summary>A day can have 30,000 small segments, so several are on their way.</summary>
-    private const int SegmentsAhead = 12;
+    public const int SegmentsAhead = 12;
 
-    /// <summary>The earlier bases of the groups whose own are damaged.</summary>
-    private readonly Dictionary<string, BaseSet> _earlier = [];
+    /// <summary>The headers with the earlier bases of the groups whose own are damaged.</summary>
+    private readonly Dictionary<string, SegmentHeader> _earlier = [];
 
     /// <summary>The generations whose objects are there.</summary>
     public IReadOnlyList<ArchiveGeneration> Generations { get; init; } = [];
@@ -58,7 +58,7 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
             if (header?.Current.Bases.Any(one => one.Group == group.Value) != true)
                 throw new InvalidDataException(
                     $"{e.Message} The newest point before it is --at \"{HistoryContents.TextOf(before.To)}\".", e);
-            _earlier[group.Value] = header.Current;
+            _earlier[group.Value] = header;
             Warnings.Add($"{e.Message} The restore reaches the same point from the base before it.");
             return default;
         }
@@ -86,11 +86,20 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     {
         var ends = Point.Ends.ToDictionary(end => end.Group, end => end.Last.Index);
         var reached = ends.Keys.ToDictionary(id => id, id => BaseOf(id).Index);
-        var ahead = new Queue<Task<SegmentBody>>();
+        var starts = await new LogStarts(History, stop).FindAsync(ends.Keys.Select(RangeOf)).ConfigureAwait(false);
+        var ahead = new Queue<Task<(SegmentHeader, SegmentBody)>>();
         for (var next = ends.Keys.Min(id => SetOf(id).Generation); next <= Header.Number || ahead.Count > 0;)
         {
-            while (next <= Header.Number && ahead.Count < SegmentsAhead) ahead.Enqueue(ReadBodyAsync(next++, stop));
-            foreach (var run in (await ahead.Dequeue().ConfigureAwait(false)).Runs)
+            while (next <= Header.Number && ahead.Count < SegmentsAhead) ahead.Enqueue(ReadSegmentAsync(next++, stop));
+            var (header, body) = await ahead.Dequeue().ConfigureAwait(false);
+            bool HasLeft(string id) => starts[id] <= header.Number && header.Groups.All(one => one.Id != id);
+
+            // What comes back under the name may be another group than the one of the earlier base.
+            if (_earlier.Keys.FirstOrDefault(HasLeft) is { } left)
+                throw new InvalidDataException(
+                    $"The base of group {left} is damaged, and the service was without that group since the base before it. "
+                    + $"The newest point before it is --at \"{HistoryContents.TextOf(_earlier[left].Generations[^1].To)}\".");
+            foreach (var run in body.Runs.Where(run => starts.GetValueOrDefault(run.Group) <= header.Number))
             {
                 var after = reached.GetValueOrDefault(run.Group);
                 var to = Math.Min(ends.GetValueOrDefault(run.Group), run.LastIndex);
@@ -113,15 +122,18 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     private static InvalidDataException Gap(string group, long after) =>
         new($"The archive lacks entry {after + 1} of group {group}.");
 
-    private BaseSet SetOf(string group) => _earlier.GetValueOrDefault(group, Header.Current);
+    private BaseSet SetOf(string group) => _earlier.GetValueOrDefault(group, Header).Current;
 
     private ArchivedBase BaseOf(string group) => SetOf(group).Bases.First(one => one.Group == group);
 
-    private async Task<SegmentBody> ReadBodyAsync(long number, CancellationToken stop)
+    private (ArchivedBase Base, long First, long Last) RangeOf(string group) =>
+        (BaseOf(group), SetOf(group).Generation, _earlier.GetValueOrDefault(group, Header).Number);
+
+    private async Task<(SegmentHeader, SegmentBody)> ReadSegmentAsync(long number, CancellationToken stop)
     {
         try
         {
-            return (await History.ReadAsync(number, stop).ConfigureAwait(false)).Body;
+            return await History.ReadAsync(number, stop).ConfigureAwait(false);
         }
         catch (InvalidDataException)
         {

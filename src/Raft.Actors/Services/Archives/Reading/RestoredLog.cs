@@ -28,7 +28,7 @@ internal sealed class RestoredLog(RaftSettings settings, LogPoint start, INodeKe
     }
 
     /// <summary>Returns the events that complete the journal.</summary>
-    /// <exception cref="InvalidDataException">The entries are not those that the leader has signed.</exception>
+    /// <exception cref="InvalidDataException">The entries are not those of the point, or not signed by the leader.</exception>
     public RaftEvent[] End(GroupEnd end, ClusterRecovery cluster)
     {
         var receipt = RaftCodec.FromProto(end.Receipt);
@@ -37,6 +37,11 @@ internal sealed class RestoredLog(RaftSettings settings, LogPoint start, INodeKe
                 ? LogAuthenticator.ProblemOf(receipt, verifier)
             : $"no leader has signed entry {_archived.Index}";
         if (problem is not null) throw Forged(problem);
+        var last = RaftCodec.ToProto(_archived);
+        if ((last.Index, last.Term, last.Time) != (end.Last.Index, end.Last.Term, end.Last.Time))
+            throw new InvalidDataException(
+                $"The archived log of group {settings.Group} does not end in the entry {end.Last.Index} that the point names. "
+                + "Choose an earlier point with --at.");
         var head = new Head(Claim.Appended, cluster.Cluster, settings.Group, settings.NodeId, _written.Term, _written);
         return
         [

@@ -42,7 +42,10 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public NodeId Self => new("n1");
 
-    public GroupId Id => new("main");
+    public GroupId Id { get; init; } = new("main");
+
+    /// <summary>A second group, which is not started itself; null for none.</summary>
+    public FakeService? Second { get; init; }
 
     public IArchivedGroup First => this;
 
@@ -99,7 +102,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         storage.PauseAsync(_isKilled ? TimeSpan.FromDays(1) : time, stop);
 
     public Task<IReadOnlyList<IArchivedGroup>> ListAsync(CancellationToken stop) =>
-        Task.FromResult<IReadOnlyList<IArchivedGroup>>([this]);
+        Task.FromResult<IReadOnlyList<IArchivedGroup>>(Second is null ? [this] : [this, Second]);
 
     public Task<T> AskAsync<T>(NodeId node, object message, TimeSpan timeout, CancellationToken stop)
         where T : class

@@ -50,13 +50,14 @@ internal sealed class FakeStorage : IBackupStore
         SynchronizationContext.SetSynchronizationContext(context);
     }
 
-    /// <summary>Returns the state of a <see cref="FakeService"/>, and a line for each warning.</summary>
+    /// <summary>Returns the state of the last group of a <see cref="FakeService"/>, and a line for each warning.</summary>
     public async Task<string> RestoreAsync(int? history = null, DateTimeOffset? at = null, string? key = null)
     {
         var plan = await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default);
-        var (group, state) = ((await plan.ReadGroupsAsync(default))[0].Journal.Group, default(string));
+        var (group, state) = ((await plan.ReadGroupsAsync(default))[^1].Journal.Group, default(string));
         while (state is null) state = await plan.TryReadBaseAsync(group, ReadAsync, default);
-        await foreach (var (_, entries) in plan.ReadLogAsync(default)) state += FakeService.StateOf(entries);
+        await foreach (var (_, entries) in plan.ReadLogAsync(default).Where(run => run.Group == group))
+            state += FakeService.StateOf(entries);
         return string.Join('\n', plan.Warnings.Prepend(state));
 
         static async Task<string> ReadAsync(SnapshotBytes header, Stream content)
