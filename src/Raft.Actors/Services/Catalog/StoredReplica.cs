@@ -1,6 +1,8 @@
 using Raft.Actors.Events;
 using Raft.Actors.GroupStates;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 
@@ -11,6 +13,7 @@ namespace Raft.Actors.Catalog;
 internal sealed class StoredReplica(bool isCatalog)
 {
     private readonly JournalReplay _replay = new();
+    private readonly MemberHistory _members = new(ClusterConfiguration.First([], []), MembersCodec.Decode);
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private ReadOnlyMemory<byte>[] _snapshot = [];
     private List<LogEntry> _log = [];
@@ -25,6 +28,10 @@ internal sealed class StoredReplica(bool isCatalog)
 
     /// <summary>The random number of the node's incarnation; 0 if the journal has none.</summary>
     public long Journal { get; private set; }
+
+    /// <summary>Whether its log ends with this incarnation as the only voter, so that nothing is committed without it.</summary>
+    public bool IsSoleVoter => _members.Current is { Voters: [var voter], IsJoint: false }
+        && voter.Node == Node && (voter.Journal == 0 || voter.Journal == Journal);
 
     /// <summary>No entry of the journal has a higher index.</summary>
     public long HighestIndex { get; private set; }
@@ -79,18 +86,28 @@ internal sealed class StoredReplica(bool isCatalog)
         return catalog.Entries;
     }
 
+    private void Begin(ClusterFormed formed)
+    {
+        (Cluster, Node) = (formed.Cluster, formed.Node);
+        _members.Restart(formed.Members ?? ClusterConfiguration.First(formed.Voters, formed.Participants));
+    }
+
     private void Replay(RaftEvent e, long sequenceNr)
     {
         switch (e)
         {
-            case ClusterFormed formed: (Cluster, Node) = (formed.Cluster, formed.Node); break;
+            case ClusterFormed formed: Begin(formed); break;
             case ReadmissionSought sought: (Cluster, Node) = (Cluster ?? sought.Formed.Cluster, sought.Formed.Node); break;
             case ClusterRecovered recovered: Cluster = recovered.Cluster; break;
             case EntriesAppended appended:
                 _hasEntries = true;
+                _members.Append(appended.Entries);
                 if (isCatalog) _log.AddRange(appended.Entries);
                 break;
-            case LogTruncated truncated: _log.RemoveAll(entry => entry.Index >= truncated.From); break;
+            case LogTruncated truncated:
+                _log.RemoveAll(entry => entry.Index >= truncated.From);
+                _members.TruncateFrom(truncated.From);
+                break;
             case SnapshotPartSaved part:
                 _replay.Add(part, sequenceNr);
                 if (part.Offset == 0) _parts.Clear();
@@ -99,8 +116,10 @@ internal sealed class StoredReplica(bool isCatalog)
             case SnapshotEntriesSaved kept: _replay.Add(kept); break;
             case SnapshotSaved saved:
                 _isDamaged |= !_replay.IsWhole(saved, Term.Zero);
-                (Cluster, Node, _snapshot) = (saved.Formed.Cluster, saved.Formed.Node, [.. _parts]);
+                Begin(saved.Formed);
+                _snapshot = [.. _parts];
                 _log = [.. saved.Kept is null ? saved.Entries : _replay.Kept];
+                _members.Append(_log);
                 foreach (var later in saved.Kept is null ? [] : _replay.LogEventsSince) Replay(later, sequenceNr);
                 _replay.Complete(saved);
                 break;

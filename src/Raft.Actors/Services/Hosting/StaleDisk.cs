@@ -42,19 +42,18 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
         List<(int History, string Group)> ahead = [];
         foreach (var (history, header) in ends)
         {
-            var groups = header.Groups.Where(IsSole).ToList();
+            var groups = header.Groups.Where(IsVoter).ToList();
             var areAhead = await Task.WhenAll(groups.Select(MayBeAheadAsync)).ConfigureAwait(false);
             foreach (var group in groups.Where((_, i) => areAhead[i]))
             {
-                if (isMissing(group.Id) || (await FindOwnAsync(group).ConfigureAwait(false))?.HighestIndex < group.Last.Index)
-                    ahead.Add((history, group.Id));
+                if (await LacksWritesAsync(group).ConfigureAwait(false)) ahead.Add((history, group.Id));
             }
         }
 
         if (ahead.Count == 0) return null;
         foreach (var (history, header) in ends.OrderByDescending(end => end.Header.Generations.LastOrDefault()?.To))
         {
-            foreach (var group in header.Groups.Where(IsSole))
+            foreach (var group in header.Groups.Where(IsVoter))
             {
                 if (await FindOwnAsync(group).ConfigureAwait(false) is not { } own) continue;
                 var isRecovering = recovery is not null && own.Cluster != recovery;
@@ -64,6 +63,14 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
 
         return null;
     }
+
+    private bool IsVoter(ArchivedGroup group) => group.Voters.Any(voter => voter.Node == self.Value);
+
+    /// <summary>The group may have grown or shrunk since the copy was made, so either side can show a sole voter.</summary>
+    private async Task<bool> LacksWritesAsync(ArchivedGroup group) => isMissing(group.Id)
+        ? IsSole(group)
+        : await FindOwnAsync(group).ConfigureAwait(false) is { } own && own.HighestIndex < group.Last.Index
+            && (own.IsSoleVoter || IsSole(group));
 
     private bool IsSole(ArchivedGroup group) => group.Voters is [var voter] && voter.Node == self.Value;
 
@@ -80,6 +87,7 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
             _replicas[group.Id] = own;
         }
 
-        return own.HasState && own.Cluster?.Value == group.Cluster && own.Journal == group.Voters[0].Journal ? own : null;
+        var isArchived = group.Voters.Any(voter => (voter.Node, voter.Journal) == (self.Value, own.Journal));
+        return own.HasState && own.Cluster?.Value == group.Cluster && isArchived ? own : null;
     }
 }

@@ -82,6 +82,28 @@ public sealed class BackupGapsTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_sole_node_does_not_start_on_a_copy_from_before_its_service_grew()
+    {
+        var (port, to) = (RaftProcess.FreePorts(2), $"Backup:To={Backups.To}");
+        var (one, two) = ($"Members=n1=127.0.0.1:{port}", $"Members=n1=127.0.0.1:{port},n2=127.0.0.1:{port + 1}");
+        await using (var sole = await StartAsync(hasTickets: false, to, "NodeId=n1", one)) await ArchiveAsync(sole, "a");
+        await UndoAsync(async () =>
+        {
+            await using var n1 = await StartAsync(hasTickets: false, to, "NodeId=n1", two);
+            await using var n2 = await StartAsync(hasTickets: false, to, "NodeId=n2", two);
+            var group = n1.Get<RaftGroups>().Reach("locks");
+            await Eventually.TrueAsync(async () => (await group.GetClusterAsync(TimeSpan.FromSeconds(5))).Count(node =>
+                node.Status is { IsChangingMembers: false, Members.Count: 2, Learners.Count: 0 }) == 2);
+            await ArchiveAsync(n1, "b");
+        });
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => StartAsync(hasTickets: false, to, "NodeId=n1", one));
+
+        Assert.Contains("older copy", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_sole_node_starts_although_its_backups_cannot_be_read()
     {
         var to = $"Backup:To={Backups.To}";
@@ -117,7 +139,19 @@ public sealed class BackupGapsTests : IDisposable
     private async Task<DateTimeOffset> GoBackAsync(params string[] settings)
     {
         await using (var first = await StartAsync(hasTickets: false, settings)) await ArchiveAsync(first, "a");
-        var (copy, copied) = (_root.File("copy"), DateTimeOffset.UtcNow);
+        var copied = DateTimeOffset.UtcNow;
+        await UndoAsync(async () =>
+        {
+            await using var second = await StartAsync(hasTickets: false, settings);
+            await ArchiveAsync(second, "b");
+        });
+        return copied;
+    }
+
+    /// <summary>Copies the folder, and puts the copy back after some work.</summary>
+    private async Task UndoAsync(Func<Task> work)
+    {
+        var copy = _root.File("copy");
         foreach (var file in Directory.GetFiles(Folder, "*", SearchOption.AllDirectories))
         {
             var target = new FileInfo(Path.Combine(copy, Path.GetRelativePath(Folder, file)));
@@ -125,10 +159,9 @@ public sealed class BackupGapsTests : IDisposable
             File.Copy(file, target.FullName);
         }
 
-        await using (var second = await StartAsync(hasTickets: false, settings)) await ArchiveAsync(second, "b");
+        await work();
         Directory.Delete(Folder, recursive: true);
         Directory.Move(copy, Folder);
-        return copied;
     }
 
     /// <summary>Writes until the backups have a point after the first of these writes.</summary>
