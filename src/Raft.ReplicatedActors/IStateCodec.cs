@@ -22,6 +22,9 @@ internal interface IStateCodec : IRaftCodec
     /// <summary>Returns what <see cref="HashOf"/> hashes. The codec must be JSON.</summary>
     byte[] WriteFields<T>(T value);
 
+    /// <summary>Returns whether both states reach one stored object that can change. In doubt they do.</summary>
+    bool ShareObjects(object state, object? other);
+
     /// <summary>Whether no code can change a state that this codec has read.</summary>
     /// <param name="declared">The type as which it was read.</param>
     /// <param name="state">The state.</param>

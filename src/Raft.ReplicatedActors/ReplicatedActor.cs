@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors;
 
@@ -232,8 +231,10 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
 
     internal sealed override void CopyNewState(IRaftCodec codec)
     {
+        if (Own is not { } state || HasNoParts) return;
+
         // A copy would equal no constant, lack what is not stored, and have run the getters.
-        if (Own is not { } state || HasNoParts || (Assignments == 0 && !SharedObjects.AreIn(state, NewState()))) return;
+        if (Assignments == 0 && (codec as IStateCodec)?.ShareObjects(state, NewState()) == false) return;
         try
         {
             var written = codec is IStateCodec states ? states.WriteState(state, unknown: null) : codec.Write(state);

@@ -6,7 +6,7 @@ namespace Raft.ReplicatedActors.States;
 /// <summary>Tells whether a change of one value could change another.</summary>
 internal static class SharedObjects
 {
-    /// <summary>Returns whether both values reach one stored object that can change. In doubt they do.</summary>
+    /// <inheritdoc cref="IStateCodec.ShareObjects"/>
     public static bool AreIn(object one, object? other) =>
         UserCode.OrDefault<bool?>(() => MutableIn(one).Overlaps(MutableIn(other))) ?? true;
 

@@ -89,6 +89,9 @@ internal sealed class StateCodec : IStateCodec
     /// <inheritdoc/>
     public byte[] WriteFields<T>(T value) => JsonOutput.WriteFields(value, Contract<T>());
 
+    /// <inheritdoc/>
+    public bool ShareObjects(object state, object? other) => SharedObjects.AreIn(state, other);
+
     /// <summary>Returns a stored value as this program writes it.</summary>
     public byte[] KnownOf<T>(UnknownMembers members) =>
         JsonOutput.Write(ReadJson<T>(members.Stored.Span, out _), Contract<T>(), hasOptionalFields: true, out _);

@@ -5,7 +5,6 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
-using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations.Decisions;
 

@@ -18,7 +18,7 @@ internal static class IdempotencyCommand
         var command = new Command(
             "idempotency",
             "Writes of 256 bytes to the leader of three raft node processes through HTTP, in turn: without idempotency keys, "
-            + "with UUIDs, and with the brief keys of Raft.Client. Then it measures what each UUID adds to a node's data.")
+            + "with UUIDs, and with the brief keys of Raft.Client. Then it measures what each UUID adds to a snapshot.")
         {
             clients, builds,
         };
@@ -45,8 +45,7 @@ internal static class IdempotencyCommand
         {
             var (plain, keyed) = (await ofBuild[0].MeasureAsync(token), await ofBuild[1].MeasureAsync(token));
             var (name, keys) = (ofBuild[1].Name, (double)ofBuild[1].Writes);
-            report.Add($"{name}: a key adds", (keyed.Snapshot - plain.Snapshot) / keys, "0", "bytes to a snapshot");
-            report.Add($"{name}: a key adds", (keyed.Folder - plain.Folder) / keys, "0", "bytes to a node's folder");
+            report.Add($"{name}: a key adds", (keyed - plain) / keys, "0", "bytes to a snapshot");
             report.Note($"{name}: {keys:N0} keys");
         }
     }
@@ -62,14 +61,13 @@ internal static class IdempotencyCommand
 
         private readonly HttpClient _http = new();
         private readonly RaftNodes _nodes;
-        private readonly string _data;
         private readonly string? _ending;
         private int _leader;
         private long _writes;
 
         private Cluster(string data, Build build, string name, string? ending)
         {
-            (_data, Name, _ending) = (data, build.NameOf(name), ending);
+            (Name, _ending) = (build.NameOf(name), ending);
             _nodes = new RaftNodes(_http, data, Variables) { Build = build };
         }
 
@@ -113,12 +111,12 @@ internal static class IdempotencyCommand
         }
 
         /// <summary>Takes a snapshot. Returns its size, and that of the node's folder without write-ahead logs.</summary>
-        public async Task<(long Snapshot, long Folder)> MeasureAsync(CancellationToken cancellationToken)
+        /// <summary>The size of a folder would say more about its free pages than about the keys.</summary>
+        public async Task<long> MeasureAsync(CancellationToken cancellationToken)
         {
             using var answer = await _http.PostAsJsonAsync($"{_nodes.Urls[_leader]}/api/snapshot", new { }, cancellationToken);
             var taken = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<SnapshotAnswer>(cancellationToken);
-            var files = new DirectoryInfo(Path.Combine(_data, taken!.NodeId)).EnumerateFiles("*", SearchOption.AllDirectories);
-            return (taken.Bytes, files.Where(file => !file.Name.EndsWith("-wal", StringComparison.Ordinal)).Sum(f => f.Length));
+            return taken!.Bytes;
         }
 
         public async ValueTask DisposeAsync()

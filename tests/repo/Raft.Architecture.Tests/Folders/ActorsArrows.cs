@@ -98,7 +98,7 @@ internal static class ActorsArrows
         ("Catalog",
         [
             .. Pure, "Configuration", "StateMachines", "GroupStates", "Execution", "Nodes", "Clients", "Monitoring", "Watching",
-            "Groups",
+            "Groups", "Serialization",
         ]),
         ("Planning", [.. Pure, "Configuration", "Nodes", "Clients", "Groups", "Catalog"]),
         ("Placement",

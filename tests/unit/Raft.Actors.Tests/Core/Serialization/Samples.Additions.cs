@@ -21,7 +21,7 @@ internal static partial class Samples
         ];
     }
 
-    /// <summary>Puts a dispute, the hash of a typed state, a build and a group that was left out before the earlier samples.</summary>
+    /// <summary>Puts a dispute, the hash of a typed state, a build and an omitted group before the earlier samples.</summary>
     private static object[] WithDispute(IReadOnlyList<object> earlier)
     {
         T First<T>() => earlier.OfType<T>().First();
