@@ -13,7 +13,7 @@ internal static class WrittenGetters
         from type in TypeParts.Within(root, PartsOf)
         from property in MembersOf(type).OfType<IPropertySymbol>()
         from getter in graph.WithHeirs(property.GetMethod!, type)
-        // A derived type that JSON knows decides for itself what is written.
+            // A derived type that JSON knows decides for itself what is written.
         where getter.Is(property.GetMethod) || !DerivedTypes(type).Any(one => one.OriginalDefinition.Is(getter.ContainingType))
         select (property, getter);
 
