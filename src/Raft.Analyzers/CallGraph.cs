@@ -7,12 +7,14 @@ using Raft.Analyzers.Generators;
 namespace Raft.Analyzers;
 
 /// <summary>The code of a compilation, and which other code each operation runs. A lambda is a part of its member.</summary>
-internal sealed class CallGraph
+internal sealed class CallGraph(Compilation compilation)
 {
     private readonly ConcurrentDictionary<ISymbol, ConcurrentQueue<IOperation>> _code = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<IOperation, ISymbol> _owners = new();
     private readonly ConcurrentDictionary<ISymbol, ConcurrentBag<ISymbol>> _heirs = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentBag<INamedTypeSymbol> _types = [];
+
+    public Compilation Compilation => compilation;
 
     public IEnumerable<INamedTypeSymbol> Types => _types.OrderBy(type => type.Name, StringComparer.Ordinal);
 
@@ -21,7 +23,7 @@ internal sealed class CallGraph
     /// <summary>Runs a check once the whole compilation is known. What it finds by several ways is reported once.</summary>
     public static void Examine(CompilationStartAnalysisContext start, Action<CallGraph, Reporter> check)
     {
-        var graph = new CallGraph();
+        var graph = new CallGraph(start.Compilation);
         start.RegisterSymbolAction(type => graph.Add((INamedTypeSymbol)type.Symbol), SymbolKind.NamedType);
         start.RegisterOperationBlockAction(member =>
         {

@@ -59,6 +59,9 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
             }
         }
 
+        var counters = actors.SelectMany(actor => StaticCounters.In(graph, actor.Class, actor.State));
+        foreach (var counter in counters.Distinct(SymbolEqualityComparer.Default))
+            ActorRules.ReportLost(counter, counter.Locations[0], report);
         foreach (var use in shared.In(actors.Select(actor => actor.State), facts))
             report(ActorRules.Shared, use.Syntax.GetLocation(), [use.Member.FullName()]);
         if (facts.HasOwnCodec) return;

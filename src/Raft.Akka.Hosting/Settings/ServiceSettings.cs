@@ -14,7 +14,7 @@ namespace Raft.Hosting.Settings;
 internal sealed class ServiceSettings
 {
     public const string Section = "Raft";
-    public const string FirstNode = "n1";
+    private const string FirstNode = "n1";
 
     private const int DefaultPort = 4053;
     private const int DefaultVoters = 3;

@@ -60,22 +60,30 @@ public sealed class ActorGenerator : IIncrementalGenerator
             .Where(overloads => overloads.All(method => Waiting.NeverWaits(method, compilation, cancellationToken)))
             .Select(overloads => $", \"{overloads.Key}\"");
         return $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(actor)}){string.Concat(synchronous)})]\n"
-            + MistakesOf(actor, compilation);
+            + SettersOf(actor, compilation) + MistakesOf(actor, compilation);
     }
 
-    private static string MistakesOf(INamedTypeSymbol actor, Compilation compilation)
+    /// <summary>Returns the handlers by the names under which a host looks them up. Overloads share a name.</summary>
+    private static IEnumerable<IGrouping<string, IMethodSymbol?>> HandlersOf(INamedTypeSymbol actor)
     {
         var calls = actor.AllCalls().Select(call => (call.Name, Method: actor.ImplementationOf(call)));
         var handlers = actor.AndBases().SelectMany(one => one.GetMembers("Handle")).OfType<IMethodSymbol>()
             .Where(method => method.Parameters.Length > 0)
             .Select(method => (Name: $"Handle({method.Parameters[0].Type.Name})", Method: (IMethodSymbol?)method));
-        return string.Concat(
-            from handler in calls.Concat(handlers).GroupBy(one => one.Name, one => one.Method)
-            let mistakes = handler.Select(method => StructCopies.MistakeIn(method, compilation, [])).ToArray()
-            where mistakes.All(mistake => mistake is not null)
-            select $"[assembly: {Attributes}.ActorMistake(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\", "
-                + $"{SymbolDisplay.FormatLiteral($"{mistakes[0]}.", quote: true)})]\n");
+        return calls.Concat(handlers).GroupBy(one => one.Name, one => one.Method);
     }
+
+    private static string SettersOf(INamedTypeSymbol actor, Compilation compilation) => string.Concat(
+        from handler in HandlersOf(actor)
+        where handler.All(method => Setters.IsSetter(method, compilation))
+        select $"[assembly: {Attributes}.ActorSetter(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\")]\n");
+
+    private static string MistakesOf(INamedTypeSymbol actor, Compilation compilation) => string.Concat(
+        from handler in HandlersOf(actor)
+        let mistakes = handler.Select(method => StructCopies.MistakeIn(method, compilation, [])).ToArray()
+        where mistakes.All(mistake => mistake is not null)
+        select $"[assembly: {Attributes}.ActorMistake(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\", "
+            + $"{SymbolDisplay.FormatLiteral($"{mistakes[0]}.", quote: true)})]\n");
 
     private static string ReferencesOf(Compilation compilation) => string.Concat(
         from assembly in compilation.SourceModule.ReferencedAssemblySymbols

@@ -25,10 +25,11 @@ internal static class ActorSymbols
         member.Name == name && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ReplicatedActor");
 
     /// <summary>A call in a lambda that the library takes, as <c>Tell</c> does, is sent only after the commit.</summary>
-    public static bool IsStored(this IOperation? operation) => operation is not null
+    public static bool IsStored(this IOperation? operation, IOperation? within = null) =>
+        operation is not null && operation != within
         && ((operation is IDelegateCreationOperation { Parent.Parent: IInvocationOperation taker }
                 && taker.TargetMethod.ContainingAssembly.Name == "Raft.ReplicatedActors")
-            || IsStored(operation.Parent));
+            || IsStored(operation.Parent, within));
 
     public static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
         && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();

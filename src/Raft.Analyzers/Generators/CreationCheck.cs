@@ -15,7 +15,7 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
     public static void Examine(CallGraph graph, INamedTypeSymbol actor, IMethodSymbol handler, Reporter report)
     {
         var code = graph.Reach(graph.CodeOf(handler), use => !use.IsStored() && !Telemetry.Is(use));
-        if (new CreationCheck(graph, actor, code).Find(handler) is { } test)
+        if (new CreationCheck(graph, actor, code).Find(handler) is { } test && !Setters.IsSetter(handler, graph.Compilation))
             report(
                 InterfaceRules.Uncreated,
                 test.Where(),
@@ -49,11 +49,8 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
         IBinaryOperation both when both.OperatorKind
             == (outcome ? BinaryOperatorKind.ConditionalAnd : BinaryOperatorKind.ConditionalOr) =>
             Implies(both.LeftOperand, outcome) || Implies(both.RightOperand, outcome),
-        _ => !outcome && CallGraph.UsedBy(condition) is { Name: "Exists" } member && IsOfContext(member),
+        _ => !outcome && CallGraph.UsedBy(condition) is { Name: "Exists" } member && Setters.IsOfContext(member),
     };
-
-    private static bool IsOfContext(ISymbol member) =>
-        member.ContainingType is { Name: "ActorContext" or "IActorContext", ContainingAssembly.Name: "Raft.ReplicatedActors" };
 
     private static bool Ends(IOperation? branch, bool isInHandler) => branch is IBlockOperation block
         ? Ends(block.Operations.LastOrDefault(), isInHandler)
@@ -78,7 +75,7 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
     /// <summary>Unknown code that gets the state, such as a mapper, may do anything.</summary>
     private static bool Creates(IOperation step) => step.IsChanged() || CallGraph.UsedBy(step) switch
     {
-        IMethodSymbol method => IsOfContext(method) && method.Name != "Get"
+        IMethodSymbol method => Setters.IsOfContext(method) && method.Name != "Get"
             || (method.ContainingType.IsActorInterface() && !method.IsReadOnly()),
         { } member when member.IsOfActor("State") => step.IsAssigned() || step.Parent is IConversionOperation
             || (step.User() is IInvocationOperation call && !call.TargetMethod.IsInSource()),

@@ -3,8 +3,11 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
 
-/// <summary>Finds a command that calls a transaction on its own object, where the attribute has no effect.</summary>
-internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor)
+/// <summary>Finds a command or a tick that calls a transaction on its own object, where the attribute has no effect.</summary>
+/// <param name="graph">The compilation.</param>
+/// <param name="actor">The class.</param>
+/// <param name="lambda">The lambda of a timer that is examined; null for a method.</param>
+internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor, IOperation? lambda = null)
 {
     /// <summary>The variables, parameters and members that get the actor's object, and the methods that return it.</summary>
     private readonly HashSet<ISymbol> _holders = new(SymbolEqualityComparer.Default);
@@ -12,34 +15,46 @@ internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor)
     public static void Examine(CallGraph graph, INamedTypeSymbol actor, Reporter report)
     {
         if (!actor.AndBases().SelectMany(type => type.GetMembers()).Any(ActorSymbols.IsTransaction)) return;
-        foreach (var handler in actor.Handlers().Where(handler => !handler.IsTransaction()))
+        var ticks = actor.AndBases().SelectMany(type => type.GetMembers()).SelectMany(graph.CodeOf)
+            .OfType<IDelegateCreationOperation>().Where(IsTick).Select(tick => tick.Target).ToArray();
+        var methods = actor.Handlers().Concat(ticks.OfType<IMethodReferenceOperation>().Select(tick => tick.Method));
+        foreach (var method in methods.Where(method => !method.IsTransaction()))
+            Report(new TransactionCheck(graph, actor).In([.. graph.CodeOf(method)]), $"mark {method.FullName()}");
+        foreach (var tick in ticks.OfType<IAnonymousFunctionOperation>().Where(tick => !tick.Symbol.Has("Transaction")))
+            Report(new TransactionCheck(graph, actor, tick).In([.. tick.Descendants()]), "mark the timer's lambda");
+
+        void Report(IEnumerable<IOperation> calls, string mark)
         {
-            foreach (var call in new TransactionCheck(graph, actor).In(handler))
+            foreach (var call in calls)
                 report(
                     InterfaceRules.Bypassed,
                     call.Where(),
                     $"{CallGraph.UsedBy(call)!.Name} does not run as a transaction here, so a failure undoes none of its "
-                    + $"calls; mark {handler.FullName()} with [Transaction] too");
+                    + $"calls; {mark} with [Transaction] too");
         }
     }
 
-    private IEnumerable<IOperation> In(IMethodSymbol handler)
+    private static bool IsTick(IOperation value) =>
+        value.Parent is IArgumentOperation { Parameter: { Name: "tick" } tick } && Setters.IsOfContext(tick.ContainingSymbol);
+
+    private IEnumerable<IOperation> In(IOperation[] body)
     {
         // A constructor may give the object to a service.
         var creation = actor.InstanceConstructors.SelectMany(one => graph.ToCreate(one)).SelectMany(graph.CodeOf);
         var created = graph.Reach(creation);
         while (true)
         {
-            var code = graph.Reach(graph.CodeOf(handler), Runs, further: use => Runs(use) ? graph.CodeOf(OwnTarget(use)) : []);
-            var holders = code.Concat(created).Where(one => IsSelf(one) && !one.IsStored()).SelectMany(HoldersOf).ToArray();
+            var code = graph.Reach(body, Runs, further: use => Runs(use) ? graph.CodeOf(OwnTarget(use)) : []);
+            var holders = code.Concat(created).Where(one => IsSelf(one) && !one.IsStored(lambda)).SelectMany(HoldersOf).ToArray();
             if (holders.All(_holders.Contains))
-                return code.Where(use => Begins(use) && !use.IsStored() && !use.Ancestors().OfType<INameOfOperation>().Any());
+                return code.Where(
+                    use => Begins(use) && !use.IsStored(lambda) && !use.Ancestors().OfType<INameOfOperation>().Any());
             _holders.UnionWith(holders);
         }
     }
 
     /// <summary>The call of another actor is a message.</summary>
-    private bool Runs(IOperation use) => !use.IsStored() && !Begins(use)
+    private bool Runs(IOperation use) => !use.IsStored(lambda) && !Begins(use)
         && (CallGraph.UsedBy(use)?.ContainingType?.IsActorInterface() != true || IsSelf(use.Receiver()));
 
     private bool Begins(IOperation use) => OwnTarget(use)?.IsTransaction() == true;

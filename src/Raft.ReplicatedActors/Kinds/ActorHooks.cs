@@ -10,7 +10,10 @@ internal sealed class ActorHooks(Type actor)
     private const string Activate = "OnActivateAsync";
 
     private readonly IReadOnlyList<string> _synchronous = actor.Assembly.GetCustomAttributes<ActorClassAttribute>()
-        .FirstOrDefault(one => one.Actor == (actor.IsGenericType ? actor.GetGenericTypeDefinition() : actor))?.Synchronous ?? [];
+        .FirstOrDefault(one => one.Actor == Open(actor))?.Synchronous ?? [];
+
+    private readonly string[] _setters = [.. actor.Assembly.GetCustomAttributes<ActorSetterAttribute>()
+        .Where(one => one.Actor == Open(actor)).Select(one => one.Handler)];
 
     public bool HasActivation { get; } = Overrides(actor, Activate, typeof(CancellationToken));
 
@@ -22,8 +25,13 @@ internal sealed class ActorHooks(Type actor)
     public bool NeverWaits(string method) => _synchronous.Contains(method);
 
     /// <summary>Returns what the source generator has found wrong with a handler, as a sentence; null for nothing.</summary>
-    public string? MistakeIn(string handler) => actor.Assembly.GetCustomAttributes<ActorMistakeAttribute>().FirstOrDefault(one =>
-        one.Actor == (actor.IsGenericType ? actor.GetGenericTypeDefinition() : actor) && one.Handler == handler)?.Message;
+    public string? MistakeIn(string handler) => actor.Assembly.GetCustomAttributes<ActorMistakeAttribute>()
+        .FirstOrDefault(one => one.Actor == Open(actor) && one.Handler == handler)?.Message;
+
+    /// <summary>Whether the source generator has seen that a handler always assigns a member of a new actor's state.</summary>
+    public bool IsSetter(string handler) => _setters.Contains(handler);
+
+    private static Type Open(Type actor) => actor.IsGenericType ? actor.GetGenericTypeDefinition() : actor;
 
     /// <summary>A class from before the hooks may have a method of its own with such a name.</summary>
     private static bool Overrides(Type actor, string hook, params Type[] parameters) =>

@@ -49,6 +49,7 @@ internal static class HandlerFinder
             {
                 NeverWaits = hooks.NeverWaits(declared.Name),
                 FollowsWait = hooks.MayWaitInActivation,
+                IsSetter = hooks.IsSetter(declared.Name),
                 Mistake = hooks.MistakeIn(declared.Name),
             };
             yield return method.ProblemFor(method.Result, IsCommand(message)) is { } problem
@@ -64,12 +65,14 @@ internal static class HandlerFinder
         foreach (var method in actor.GetMethods().Where(method => method.Name == MethodName).Except(implementations))
         {
             var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;
+            var signature = $"{MethodName}({message?.Name.Split('`')[0]})";
             yield return message is null || Problem(method, message) is not null
                 ? throw new ActorDefinitionException($"{actor.Name}.{MethodName}({message?.Name}) {Problem(method, message)}.")
                 : (new HandlerMethod(method)
                 {
                     FollowsWait = hooks.MayWaitInActivation,
-                    Mistake = hooks.MistakeIn($"{MethodName}({message.Name.Split('`')[0]})"),
+                    IsSetter = hooks.IsSetter(signature),
+                    Mistake = hooks.MistakeIn(signature),
                 }, message);
         }
     }

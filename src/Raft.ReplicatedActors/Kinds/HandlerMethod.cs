@@ -24,6 +24,9 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     /// <summary>Whether the activation of its actor may wait, and so the handler with it.</summary>
     public bool FollowsWait { get; init; }
 
+    /// <summary>Whether it always assigns a member of a new actor's state, if only its initial value.</summary>
+    public bool IsSetter { get; init; }
+
     /// <summary>A mistake that the source generator has found in it, as a sentence; null for none.</summary>
     public string? Mistake { get; init; }
 

@@ -42,7 +42,7 @@ internal sealed class OwnHandler : MessageHandler
             new(key.Method, key.Method)
             {
                 FollowsWait = hooks.MayWaitInActivation,
-                RunsTransaction = TimerMethods.RunsTransaction(key.Actor, key.Method),
+                RunsTransaction = TimerMethods.IsTransaction(key.Actor, key.Method),
             },
             isCommand: true),
         kind.Factory.Hooks);

@@ -199,6 +199,39 @@ public sealed class ActorGeneratorTests
             .SyntaxTrees.Any(
                 tree => tree.ToString().Contains("ActorClass(typeof(global::C), \"Go\")", StringComparison.Ordinal)));
 
+    [Theory]
+    [InlineData("State.N = n;", true)]
+    [InlineData("State.N += n;", true)]
+    [InlineData("(State.N, n) = (n, 0);", true)]
+    [InlineData("State.Next.N = n > 0 ? n : 0;", true)]
+    [InlineData("if (n < 0) throw new System.Exception(); State.N = n;", true)]
+    [InlineData("if (Context.Exists) return; await Task.Yield(); State.N = n;", true)]
+    [InlineData("if (n > 0) State.N = n; else State.Next.Set(n);", true)]
+    [InlineData("Help(n);", true)]
+    [InlineData("_ = State.N;", false)]
+    [InlineData("if (!Context.Exists) return; State.N = n;", false)]
+    [InlineData("if (n < 0) return; State.N = n;", false)]
+    [InlineData("for (; n > 0; n--) State.N = n;", false)]
+    [InlineData("try { n /= n; State.N = n; } catch { }", false)]
+    [InlineData("System.Action later = () => State.N = n;", false)]
+    [InlineData("State.Next ??= new();", false)]
+    [InlineData("State.Next?.Set(n);", false)]
+    [InlineData("State.Cached = n;", false)]
+    [InlineData("new S().Set(n);", false)]
+    [InlineData("await Go(n);", false)]
+    public void A_handler_counts_as_a_setter_only_if_a_new_actor_always_gets_an_assignment(string code, bool isSetter)
+    {
+        var source = $$"""
+            class S { public int N; public S Next; [NotStored] public int Cached; public void Set(int n) => N = n; }
+            interface I : IActor { Task Go(int n); }
+            class C : ReplicatedActor<S>, I { public async Task Go(int n) { {{code}} } void Help(int n) => State.Set(n); }
+            """;
+
+        var generated = string.Concat(Generate(source).SyntaxTrees);
+
+        Assert.Equal(isSetter, generated.Contains("ActorSetter(typeof(global::C), \"Go\")", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task An_undo_is_not_reported_if_the_interface_declares_the_transaction() => Assert.Empty(
         await ProblemsAsync(Generate("""

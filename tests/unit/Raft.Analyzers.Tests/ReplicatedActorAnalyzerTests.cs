@@ -131,6 +131,18 @@ public sealed class ReplicatedActorAnalyzerTests
             new StaticAdviser(),
             new HandlerSuppressor())).Order(StringComparer.Ordinal));
 
+    [Theory]
+    [InlineData("static int _last; public void Handle(Card card) => State.Id = $\"A{++_last}\";", true)]
+    [InlineData("static int _last; public int Handle(Card card) => System.Threading.Interlocked.Increment(ref _last);", true)]
+    [InlineData("static int _last; public void Handle(Card card) { _last += 1; State = new() { Id = $\"{_last}\" }; }", true)]
+    [InlineData("static int _last; public void Handle(Card card) { _last++; State.Id = \"A\"; }", false)]
+    [InlineData("static int _last = 1; public int Handle(Card card) => _last;", false)]
+    [InlineData("[NotStored] static int _last; public int Handle(Card card) => ++_last;", false)]
+    public async Task A_static_counter_is_reported_if_it_reaches_the_state_or_a_result(string actor, bool isReported) =>
+        Assert.Equal(
+            isReported ? ["RAFT007: Cart._last"] : [],
+            (await WarningsAsync("public string Id { get; set; }", actor)).Select(one => one.Split(" is ")[0]));
+
     private static async Task<IEnumerable<string>> WarningsAsync(string state, string actor, params DiagnosticAnalyzer[] more)
     {
         var source = $$"""

@@ -21,11 +21,23 @@ public sealed class TransactionCheckTests
     [InlineData("[Transaction] public async Task Close() => await Pay();")]
     [InlineData("[Transaction] public Task Close() => Help(); Task Help() => Pay();")]
     [InlineData("public Task Close() => Context.Get<ICart>(\"other\").Pay();")]
-    [InlineData("public async Task Close() => Context.StartTimer(\"t\", TimeSpan.Zero, TimeSpan.FromSeconds(1), () => Pay());")]
     [InlineData("public Task Close() => Context.Get<ICart>(\"other\").ShipAll();")]
     [InlineData(
         "public Task Close() => Help(this, Context.Get<ICart>(\"other\")); static Task Help(ICart me, ICart to) => to.Pay();")]
     public async Task A_call_that_runs_as_a_transaction_is_not(string members) => Assert.Empty(await ProblemsAsync(members));
+
+    [Theory]
+    [InlineData("() => Pay()", true)]
+    [InlineData("async () => { State++; await Ship(); }", true)]
+    [InlineData("Help", true)]
+    [InlineData("() => Help()", true)]
+    [InlineData("Pay", false)]
+    [InlineData("[Transaction] () => Help()", false)]
+    [InlineData("() => Context.Get<ICart>(\"other\").Pay()", false)]
+    public async Task A_tick_that_calls_a_transaction_must_be_one(string tick, bool isReported) => Assert.Equal(
+        isReported ? ["RAFT027"] : [],
+        await ProblemsAsync(
+            $"public async Task Close() => Context.StartTimer(\"t\", default, default, {tick}); Task Help() => Pay();"));
 
     private static Task<IEnumerable<string>> ProblemsAsync(string members)
     {

@@ -18,7 +18,7 @@ internal static class NewState
 
     public static Handled Of(ActorJob job, ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
-        var isNew = job.HasNewState(actor) && !HasUsedDrawnState(job, actor);
+        var isNew = job.HasNewState(actor) && !(actor.HasUsedState && (job.Handler.Method.IsSetter || IsDrawn(job, actor)));
         var (state, shape) = actor.Unreadable is null ? job.SaveState(actor) : (default, Versions(job).Current);
         var change = Changes.Of(job, state, shape, context, isNew);
         if (actor.Unreadable is { } why && !change.IsDeleted) throw why;
@@ -48,9 +48,8 @@ internal static class NewState
     private static StateVersions Versions(ActorJob job) => job.Catalog.Shapes.StatesOf(job.Kind);
 
     /// <summary>Whether the handler may have passed on an initial value, such as a random id, that only this state has.</summary>
-    private static bool HasUsedDrawnState(ActorJob job, ReplicatedActor actor)
+    private static bool IsDrawn(ActorJob job, ReplicatedActor actor)
     {
-        if (!actor.HasUsedState) return false;
         using var rows = Versions(job).HasRows ? RowScopes.EnterNone() : default(RowScopes.Entered?);
         return actor.DiffersFromNewState((IStateCodec)job.Catalog.Codec);
     }

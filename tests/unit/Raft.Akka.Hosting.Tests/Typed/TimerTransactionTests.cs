@@ -21,7 +21,7 @@ public sealed class TimerTransactionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_timer_runs_a_method_as_a_transaction_if_its_interface_says_so(bool byLambda) => Host().Test(async test =>
+    public void A_timer_runs_a_method_as_a_transaction_if_it_is_marked_as_one(bool byLambda) => Host().Test(async test =>
     {
         var purse = test.Actors.Get<IPurse>("k/a");
         await purse.Put(100);
@@ -72,7 +72,7 @@ public sealed class TimerTransactionTests
 
         public async Task StartPaying(bool byLambda)
         {
-            if (byLambda) Context.StartTimer("fee", TimeSpan.Zero, TimeSpan.FromSeconds(1), async () => await PayFee());
+            if (byLambda) Context.StartTimer("fee", TimeSpan.Zero, TimeSpan.FromSeconds(1), [Transaction] () => PayFee());
             else Context.StartTimer("fee", TimeSpan.Zero, TimeSpan.FromSeconds(1), PayFee);
         }
 
