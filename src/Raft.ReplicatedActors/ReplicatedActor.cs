@@ -200,11 +200,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
             return IsLate ? ReadLate() : Own;
         }
 
-        set
-        {
-            if (!IsLate) (Own, Assignments) = (value, Assignments + 1);
-            else Refuse();
-        }
+        set => (Own, Assignments) = IsLate ? throw Refusal() : (value, Assignments + 1);
     }
 
     private TState Own
@@ -285,24 +281,17 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         return (_stored = new StoredState(codec, states.WriteState(Own, _unknownMembers))).Bytes;
     }
 
-    /// <summary>
-    /// Reading a state that can't change loses nothing. Such work gets a copy, and so does work whose exception would end the
-    /// process.
-    /// </summary>
+    /// <summary>Reading a state that can't change loses nothing.</summary>
     private TState ReadLate()
     {
         if (Unreadable is { } why) throw why;
         var stored = _stored;
         var copy = stored is null ? NewState() : stored.Codec.Read<TState>(new ReadOnlySequence<byte>(stored.Bytes));
-        if (copy is not null && (stored?.Codec as IStateCodec)?.IsImmutable(typeof(TState), copy) != true) Refuse();
-        return copy;
+        var isImmutable = copy is null || (stored?.Codec as IStateCodec)?.IsImmutable(typeof(TState), copy) == true;
+        return isImmutable ? copy : throw Refusal();
     }
 
-    private void Refuse()
-    {
-        var refusal = (Exception?)Unreadable ?? Late(nameof(State));
-        if (Unreadable is not null || LateWork.IsInTask()) throw refusal;
-    }
+    private Exception Refusal() => (Exception?)Unreadable ?? Late(nameof(State));
 
     private sealed record StoredState(IRaftCodec Codec, ReadOnlyMemory<byte> Bytes);
 }

@@ -23,16 +23,13 @@ internal static class LostWorkCheck
     private static void ExamineLambda(OperationAnalysisContext context)
     {
         var lambda = (IAnonymousFunctionOperation)context.Operation;
-        if (SenderOf(lambda) is { } sender && (lambda.Body.Operations.Where(IsFurtherWork).Any() || CallsIn(lambda) > 1))
+        if (SenderOf(lambda) is { } sender && (lambda.Symbol.IsAsync || CallsIn(lambda) > 1))
             Report(
                 context,
                 InterfaceRules.SeveralCalls,
                 lambda,
-                $"{sender.Name} takes a lambda that makes one call and ends; use it once for each call, or give the actor a "
-                + "method that does all of it");
-
-        bool IsFurtherWork(IOperation statement, int position) => statement is not IReturnOperation { ReturnedValue: null }
-            && lambda.Body.Operations.Take(position).SelectMany(one => one.Descendants()).OfType<IAwaitOperation>().Any();
+                $"{sender.Name} takes a lambda that makes one call, without async and await; use it once for each call, or give "
+                + "the actor a method that does all of it");
     }
 
     /// <summary>Calls in different branches exclude each other.</summary>

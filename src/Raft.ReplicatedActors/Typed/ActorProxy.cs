@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using Raft.Actors.Protocol;
 
 namespace Raft.ReplicatedActors.Typed;
@@ -7,6 +10,8 @@ namespace Raft.ReplicatedActors.Typed;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ActorProxy : IActor
 {
+    private static readonly ConcurrentDictionary<MethodInfo, bool> AreAsync = new();
+
     internal ActorInterface Interface { get; private set; } = null!;
 
     internal string Name { get; private set; } = "";
@@ -69,12 +74,12 @@ public abstract class ActorProxy : IActor
     internal abstract Task<ActorReading<TAnswer>> ReadAsync<TAnswer>(IQuery<TAnswer> query, CancellationToken cancellationToken);
 
     /// <summary>An awaited call has no result here, so the rest of an asynchronous function would never run.</summary>
-    /// <exception cref="ActorDefinitionException">It does more than await one call.</exception>
+    /// <exception cref="ActorDefinitionException">It is asynchronous.</exception>
     internal void RequireOneCall(Delegate call)
     {
-        if (!OneCall.IsAllOf(call.Method))
+        if (AreAsync.GetOrAdd(call.Method, static method => method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)))
             throw new ActorDefinitionException(
-                $"The function must only call one method of {Interface.Type.Name}, but it goes on after an await: use one "
+                $"The function must only call one method of {Interface.Type.Name}: remove async and await, and use one "
                 + "function for each call.");
     }
 

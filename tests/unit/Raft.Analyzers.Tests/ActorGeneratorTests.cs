@@ -103,6 +103,9 @@ public sealed class ActorGeneratorTests
         + "Context.Tell(Context.Get<ICart>(\"c\"), async other => { await other.Add(); await other.Add(); }); }",
         "RAFT021: Tell takes a lambda that makes one call")]
     [InlineData(
+        $"{Cart} {{ {Sum} public async Task Add() => Context.Tell(Context.Get<ICart>(\"c\"), async c => await c.Add()); }}",
+        "RAFT021: Tell takes a lambda that makes one call, without async")]
+    [InlineData(
         $"{Tally} class C : ReplicatedActor<Tally> {{ void Go() => State.Add(); }}", "RAFT022: State.Add() changes a copy")]
     [InlineData(
         $"{Tally} class C : ReplicatedActor<List<Tally>> {{ void Go() => State[0].Twice(); }}", "RAFT022: State[0].Twice()")]
@@ -148,7 +151,7 @@ public sealed class ActorGeneratorTests
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Task.Delay(State.Count); }} }}")]
     [InlineData($"{Cart} {{ {Sum} public async Task Add() {{ _ = Ping(); }} async Task Ping() => await Task.Delay(1); }}")]
     [InlineData(
-        $"{Cart} {{ {Sum} public async Task Add() => Context.Tell(Context.Get<ICart>(\"c\"), async c => await c.Add()); }}")]
+        $"{Cart} {{ {Sum} public async Task Add() => Context.Tell(Context.Get<ICart>(\"c\"), c => c.Add()); }}")]
     [InlineData($"{Tally} class C : ReplicatedActor<Tally> {{ void Go() => State = State.Next(); int Read() => State.Half(); }}")]
     [InlineData($"{Tally} class C : ReplicatedActor<Tally[]> {{ void Go() => State[0].Add(); }}")]
     [InlineData("class C : ReplicatedActor<int> { int Context => 1; public int Go() => Context; }")]

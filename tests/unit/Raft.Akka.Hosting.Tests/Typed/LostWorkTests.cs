@@ -62,6 +62,20 @@ public sealed class LostWorkTests
         });
 
     [Fact]
+    public void A_callback_cannot_change_the_state() => Host().Test(async test =>
+    {
+        await test.Actors.Get<IExport>("a").Leak();
+
+        var thrown = default(Exception);
+        var thread = new Thread(() => thrown = Record.Exception(_background.Callback!));
+        thread.Start();
+        thread.Join();
+
+        var late = Assert.IsType<InvalidOperationException>(thrown);
+        Assert.Contains("outside its handlers", late.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void A_change_between_commands_is_not_stored_by_the_next_one() => Host().Test(async test =>
     {
         var export = test.Actors.Get<IExport>("a");
@@ -137,6 +151,8 @@ public sealed class LostWorkTests
         public Task? Work { get; set; }
 
         public ExportState? Leaked { get; set; }
+
+        public Action? Callback { get; set; }
     }
 
     public sealed class ExportState
@@ -193,7 +209,8 @@ public sealed class LostWorkTests
         [NotStored]
         private readonly List<ExportState> _earlier = [new()];
 
-        public async Task Leak() => (background.Leaked, _earlier[0]) = (State, new());
+        public async Task Leak() =>
+            (background.Leaked, background.Callback, _earlier[0]) = (State, () => State.Status = "done", new());
 
         public async Task Start()
         {
