@@ -32,8 +32,11 @@ internal static class ForgottenData
         if (stored is [] && folders.FirstOrDefault(folder => HasJournal(Path.Combine(folder, node))) is { } deeper)
             throw new RaftConfigurationException($"{deeper} has the journal of {node}. Set Raft:Data to it; {ToBeginEmpty}");
 
-        // Whoever has set the node's folder aside wants it to be refilled or restored.
-        if (stored is not [var other, ..] || stored.Contains(node)) return;
+        if (folders.Where(HasJournal).FirstOrDefault(folder => NodeOf(folder) == node) is { } renamed)
+            throw new RaftConfigurationException(
+                $"{renamed} has the journal of {node}. To keep its data, rename it to {own}; or if {node} is to begin empty, "
+                + "move it out of Raft:Data.");
+        if (stored is not [var other, ..]) return;
         if (isSole)
             throw new RaftConfigurationException(
                 $"{data} has the journal of {other}, and none of {node}. Set Raft:NodeId to {other}; {ToBeginEmpty}");

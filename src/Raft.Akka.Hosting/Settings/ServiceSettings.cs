@@ -142,10 +142,10 @@ internal sealed class ServiceSettings
     public ServiceSettings WithLastingFolders(IHostEnvironment environment)
     {
         if (environment.IsDevelopment() || (IsClient && IssueTo is null)) return this;
-        if (!_isDataAbsolute) throw LastingFolder.Refusal("Raft:Data", $"set Raft__Data={Data}");
+        if (!_isDataAbsolute) throw LastingFolder.Refusal("Raft:Data", Data, "set Raft__Data=");
         return IsClient || Backup.Folder is not { } backups || Backup.IsAbsolute
             ? this
-            : throw LastingFolder.Refusal("Raft:Backup:To", $"set Raft__Backup__To={backups}");
+            : throw LastingFolder.Refusal("Raft:Backup:To", backups, "set Raft__Backup__To=");
     }
 
     public void ApplyTo(ReplicatedActorsOptions options) => _actors(options);

@@ -39,6 +39,17 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
         }
     }
 
+    /// <summary>Keeps a node from beginning empty in the parent of its own folder.</summary>
+    /// <exception cref="StartupException">A folder inside it is the node's, or it can't be read.</exception>
+    public static void RequireNotInside(string path, NodeId? wanted)
+    {
+        if (IsOfOneNode(path) || OwnersOf(path) is not [_, ..] owners || (wanted is { } id && !owners.Contains(id.Value))) return;
+        var own = Directory.GetDirectories(Path.GetFullPath(path))
+            .First(folder => ReadName(folder) is { } name && name == (wanted ?? name));
+        throw new StartupException(
+            $"{own} has the data of {ReadName(own)}. To keep it, set RAFT_DATA to that folder; or to begin empty, to another.");
+    }
+
     /// <summary>The id of the node that owns the folder.</summary>
     public NodeId Node => node;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Addresses;
@@ -43,8 +44,8 @@ internal static class NodeEnvironment
                 + "set RAFT_BOOTSTRAP_EXPECT=3 and RAFT_SEED_NODES to bootstrap a cluster."),
         };
         return given.Path("RAFT_DATA") is not null ? options : throw new BadVariableException(
-            "RAFT_DATA is not set, so a node that starts elsewhere would begin empty. To keep the present folder, which in a "
-            + $"container must be on a volume, set RAFT_DATA={Path.GetFullPath(options.DataFolder)}");
+            "RAFT_DATA is not set, so a node that starts elsewhere would begin empty. "
+            + LastingFolder.Remedy(Path.GetFullPath(options.DataFolder), "set RAFT_DATA="));
     }
 
     private static NodeOptions WithMembers(Variables variables, IReadOnlyList<RaftMember> members)

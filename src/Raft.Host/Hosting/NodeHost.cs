@@ -74,6 +74,7 @@ internal sealed class NodeHost : IAsyncDisposable
         var journals = NodeConfig.Journals(options);
         var own = new OwnJournals(journals, NodeConfig.GroupOf(options));
         ProgramJournals.Try(() => options.Postgres?.Require(ProgramJournals.Host));
+        if (!options.IsDataShared) DataFolder.RequireNotInside(options.DataFolder, options.NodeId);
         var data = options.IsDataShared
             ? SharedDataFolder.Claim(options.DataFolder, options.NodeId, own)
             : DataFolder.Open(options.DataFolder, options.NodeId, own);

@@ -96,7 +96,7 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
         IRaftClient group, ActorCommand command, IdempotencyKey key, CancellationToken cancellationToken)
     {
         var (call, plain) = (command.Call, command.Clone());
-        key = key.OwnedBy(KeyOwner.Of(RequestValues.Parse(call.Request)?.User));
+        key = key.OwnedBy(RequestValues.Parse(call.Request)?.Owner);
         var beside = new CommandMetadata { ShapeId = call.ShapeId, Shape = call.Shape, Request = call.Request };
         (plain.Call.ShapeId, plain.Call.Shape, plain.Call.Request) = (0, ByteString.Empty, ByteString.Empty);
         return group is IMetadataClient client

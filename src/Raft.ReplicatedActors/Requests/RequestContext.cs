@@ -31,7 +31,7 @@ public static class RequestContext
     private static readonly AsyncLocal<IHandlerScope?> Outlived = new();
 
     /// <summary>The user also owns the idempotency keys that the clients of state machines send.</summary>
-    static RequestContext() => KeyOwner.CurrentUser = static () => User;
+    static RequestContext() => KeyOwner.Current = static () => Own.Owner;
 
     /// <summary>All values, by their keys, which are case-sensitive.</summary>
     public static IReadOnlyDictionary<string, string> Values => Own.Values;

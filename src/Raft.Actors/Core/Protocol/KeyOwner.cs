@@ -10,18 +10,14 @@ internal static class KeyOwner
     public const string Unidentified = "";
 
     /// <summary>Returns the user on whose behalf the calling code runs. The request context of actors sets it, once.</summary>
-    public static Func<ClaimsPrincipal?> CurrentUser { get; set; } = static () => null;
+    public static Func<string?> Current { get; set; } = static () => null;
 
-    /// <summary>Roles and other claims can change between two logins, and so can the name of a user with an identifier.</summary>
-    /// <returns>Null unless the user is authenticated.</returns>
-    public static string? Of(ClaimsPrincipal? user)
-    {
-        if (user?.Identities.FirstOrDefault(one => one.IsAuthenticated) is not { } identity) return null;
-        var issuer = IssuerOf(identity);
-        return IdOf(identity) is { Length: > 0 } id ? Hash($"id {issuer.Length} {issuer} {id}")
-            : identity.Name is { Length: > 0 } name ? Hash($"name {issuer.Length} {issuer} {name}")
-            : Unidentified;
-    }
+    /// <summary>Each identity counts: a gateway may come before its user, and middleware may name no authentication.</summary>
+    /// <returns>Null for an anonymous user.</returns>
+    public static string? Of(ClaimsPrincipal? user) =>
+        user?.Identities.Select(NameOf).OfType<string>().Distinct().Order(StringComparer.Ordinal).ToArray() is [_, ..] names
+            ? Hash(string.Join('\0', names))
+            : user?.Identities.Any(one => one.IsAuthenticated) == true ? Unidentified : null;
 
     public static string OfToken(string name) => Hash($"token {name}");
 
@@ -32,6 +28,15 @@ internal static class KeyOwner
     {
         var claim = IdClaimOf(identity) is { Value.Length: > 0 } id ? id : identity.FindFirst(identity.NameClaimType);
         return claim is null or { Issuer: ClaimsIdentity.DefaultIssuer } ? "" : claim.Issuer;
+    }
+
+    /// <summary>Roles and other claims can change between two logins, and so can the name of a user with an identifier.</summary>
+    private static string? NameOf(ClaimsIdentity identity)
+    {
+        var issuer = IssuerOf(identity);
+        return IdOf(identity) is { Length: > 0 } id ? $"id {issuer.Length} {issuer} {id}"
+            : identity.Name is { Length: > 0 } name ? $"name {issuer.Length} {issuer} {name}"
+            : null;
     }
 
     /// <summary>A token has <c>sub</c> in place of <see cref="ClaimTypes.NameIdentifier"/> unless claims are mapped.</summary>

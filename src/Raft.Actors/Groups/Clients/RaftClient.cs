@@ -83,7 +83,7 @@ public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
         SubmitAsync(
-            new ClientRequest(RequestKind.Command, command) { Key = key.OwnedBy(KeyOwner.Of(KeyOwner.CurrentUser())) },
+            new ClientRequest(RequestKind.Command, command) { Key = key.OwnedBy(KeyOwner.Current()) },
             AppliedOf,
             cancellationToken);
 

@@ -17,12 +17,19 @@ internal static class LastingFolder
     {
         if (!Path.IsPathFullyQualified(folder)
             && ServiceRuntime.ServicesOf(system).GetService<IHostEnvironment>()?.IsDevelopment() == false)
-            throw Refusal(option, $"use {Path.GetFullPath(folder)}");
+            throw Refusal(option, Path.GetFullPath(folder), "use ");
     }
 
     /// <param name="option">What the user calls the folder.</param>
-    /// <param name="remedy">What keeps the present folder. No full stop follows it, so that it can be copied.</param>
-    public static RaftConfigurationException Refusal(string option, string remedy) => new(
-        $"Outside Development, {option} must be an absolute path, or a process that starts elsewhere would begin empty. To keep "
-        + $"the present folder, which in a container must be on a volume, {remedy}");
+    /// <param name="folder">Where the process would look now.</param>
+    /// <param name="verb">What comes before the folder in the remedy.</param>
+    public static RaftConfigurationException Refusal(string option, string folder, string verb) => new(
+        $"Outside Development, {option} must be an absolute path, or a process that starts elsewhere would begin empty. "
+        + Remedy(folder, verb));
+
+    /// <summary>No full stop ends it, so that the path can be copied.</summary>
+    public static string Remedy(string folder, string verb) => Directory.Exists(folder)
+        ? $"To keep the present folder, which in a container must be on a volume, {verb}{folder}"
+        : "If it has run before, name the folder that it used then. For a new one, which in a container must be on a volume, "
+            + $"{verb}{folder}";
 }

@@ -146,8 +146,15 @@ internal sealed class ServiceBackups
         late.CancelAfter(MaxLookTime);
         try
         {
-            var ends = await StaleDisk.ReadEndsAsync(_setup.Bucket, late.Token).WaitAsync(late.Token).ConfigureAwait(false);
-            return await new StaleDisk(_system, self, JournalOf, IsMissing).FindAsync(ends, recovery).ConfigureAwait(false);
+            var all = await StoredHistory.ListAsync(_setup.Bucket, late.Token).WaitAsync(late.Token).ConfigureAwait(false);
+            var ends = await StaleDisk.ReadEndsAsync(all, late.Token).WaitAsync(late.Token).ConfigureAwait(false);
+            var disk = new StaleDisk(_system, self, JournalOf, IsMissing);
+            return await disk.FindLaterKeyAsync(all).ConfigureAwait(false) is not { } hidden
+                ? await disk.FindAsync(ends, recovery).ConfigureAwait(false)
+                : throw new RaftConfigurationException(
+                    $"{self} does not start: it has since written history {hidden} at {_setup.Bucket.Address} with another "
+                    + "backup key, so it can't tell whether its data is an older copy. Give it that key; or to go on with this "
+                    + "setting, give it another address for its backups.");
         }
         catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException)
         {

@@ -19,16 +19,33 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
     private readonly Dictionary<string, StoredReplica> _replicas = [];
 
     /// <summary>Returns the readable histories with their newest headers.</summary>
-    public static async Task<List<(int History, SegmentHeader Header)>> ReadEndsAsync(Bucket bucket, CancellationToken stop)
+    public static async Task<List<(int History, SegmentHeader Header)>> ReadEndsAsync(
+        List<StoredHistory> all, CancellationToken stop)
     {
         List<(int, SegmentHeader)> ends = [];
-        foreach (var history in await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false))
+        foreach (var history in all.Select(one => one.Mark.KeyId.Length == 0 ? new(one.Bucket.Plain, one.Mark) : one))
         {
             if (history.WhyUnreadable is null)
                 ends.Add((history.Number, (await history.ReadEndAsync(stop).ConfigureAwait(false)).Header));
         }
 
         return ends;
+    }
+
+    /// <summary>The snapshot of a VM has the key of its time, which hides the later writes.</summary>
+    /// <returns>The history that the node has written last, if it had the present key before and another one then.</returns>
+    /// <exception cref="IOException">A journal can't be read.</exception>
+    public async Task<int?> FindLaterKeyAsync(List<StoredHistory> all)
+    {
+        var sole = all.Where(one => one.Mark.FirstGroup is { } first && IsSole(first)).OrderBy(one => one.Number).ToList();
+        if (sole.SkipWhile(one => one.WhyUnreadable is not null).All(one => one.WhyUnreadable is null)) return null;
+        List<StoredHistory> own = [];
+        foreach (var history in sole)
+        {
+            if (await FindOwnAsync(history.Mark.FirstGroup).ConfigureAwait(false) is not null) own.Add(history);
+        }
+
+        return own is [.., { WhyUnreadable: not null } last] && own.Exists(one => one.WhyUnreadable is null) ? last.Number : null;
     }
 
     /// <summary>Compares the journals with the history that they have written last.</summary>

@@ -35,6 +35,17 @@ public sealed class SharedDataFolderTests : IDisposable
     }
 
     [Fact]
+    public void A_node_that_is_given_its_id_does_not_begin_empty_above_its_folder()
+    {
+        Claim().Dispose();
+
+        var refused = Assert.Throws<StartupException>(() => DataFolder.RequireNotInside(_root.Path, new NodeId("n1")));
+
+        Assert.StartsWith($"{Path.Combine(_root.Path, "n1")} has the data of n1.", refused.Message, StringComparison.Ordinal);
+        DataFolder.RequireNotInside(_root.Path, new NodeId("n2"));
+    }
+
+    [Fact]
     public void Folders_are_counted_not_spelled()
     {
         Open("n10");

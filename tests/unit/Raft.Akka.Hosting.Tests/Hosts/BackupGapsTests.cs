@@ -82,6 +82,27 @@ public sealed class BackupGapsTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_change_of_the_backup_key_does_not_let_an_older_copy_start()
+    {
+        var (to, secret) = ($"Backup:To={Backups.To}", new string('1', 40));
+        await GoBackAsync(to);
+        var first = await Assert.ThrowsAsync<RaftConfigurationException>(
+            () => StartAsync(hasTickets: false, to, $"Backup:Key={secret}"));
+        await RestoreAsync(node => node.RestoreArchiveAsync(Backups, ["n1"]));
+        await using (var plain = await StartAsync(hasTickets: false, to)) await ArchiveAsync(plain, "c");
+        await UndoAsync(async () =>
+        {
+            await using var encrypting = await StartAsync(hasTickets: false, to, $"Backup:Key={secret}");
+            await ArchiveAsync(encrypting, "d", new() { To = Backups.To, Key = secret });
+        });
+
+        var former = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(hasTickets: false, to));
+
+        Assert.Contains("its data is an older copy. Nothing was changed", first.Message, StringComparison.Ordinal);
+        Assert.Contains("with another backup key", former.Message, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_sole_node_does_not_start_on_a_copy_from_before_its_service_grew()
     {
         var (port, to) = (RaftProcess.FreePorts(2), $"Backup:To={Backups.To}");
@@ -165,7 +186,7 @@ public sealed class BackupGapsTests : IDisposable
     }
 
     /// <summary>Writes until the backups have a point after the first of these writes.</summary>
-    private async Task ArchiveAsync(Service service, string key)
+    private async Task ArchiveAsync(Service service, string key, RaftBackupOptions? backups = null)
     {
         await PutAsync(service, "locks", key);
         var written = DateTimeOffset.UtcNow;
@@ -173,7 +194,7 @@ public sealed class BackupGapsTests : IDisposable
             async () =>
             {
                 await PutAsync(service, "locks", key);
-                return await RaftArchive.ListAsync(Backups);
+                return await RaftArchive.ListAsync(backups ?? Backups);
             },
             all => all.Any(history => history.Spans.Any(span => span.To > written.AddSeconds(1))));
     }

@@ -27,6 +27,7 @@ public sealed class DataFolderTests : IDisposable
         var refused = Assert.Throws<RaftConfigurationException>(() => Builder(environment, setting).Build());
 
         Assert.EndsWith($"set {variable}={_root.File(folder)}", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("If it has run before, name the folder that it used then.", refused.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(_root.Path));
     }
 

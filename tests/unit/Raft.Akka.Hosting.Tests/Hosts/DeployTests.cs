@@ -100,13 +100,16 @@ public sealed class DeployTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
-    public async Task A_node_starts_beside_its_folder_that_was_set_aside()
+    public async Task A_node_begins_empty_only_once_its_renamed_folder_has_left_the_data_folder()
     {
         await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
         Directory.Move(_root.File("data/n1"), _root.File("data/n1.old"));
 
-        await using var again = await StartAsync<First>();
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>());
 
+        Assert.Contains("n1.old has the journal of n1.", refused.Message, StringComparison.Ordinal);
+        Directory.Move(_root.File("data/n1.old"), _root.File("n1.old"));
+        await using var again = await StartAsync<First>();
         Assert.Empty(await again.Actors.ListAsync<First>().ToListAsync());
     }
 
