@@ -33,7 +33,8 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
         {
             var options = new JsonDocumentOptions { MaxDepth = type.Options.MaxDepth };
             using JsonDocument before = JsonDocument.Parse(stored, options), after = JsonDocument.Parse(written, options);
-            return Compare(JsonCodes.ContractIn(type, type.Type), NameOf(type.Type), before.RootElement, after.RootElement)
+            var root = JsonCodes.ContractIn(type, type.Type);
+            return Compare(root, NameOf(type.Type), before.RootElement, after.RootElement, writers.RootForm)
                 ?? (_hasNew ? _gone : null) ?? (HasNewData ? _goneEmpty : null);
         }
         catch (JsonException e)
@@ -65,14 +66,6 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
         .Any(one => one.AttributeType.Name == "FormerMemberAttribute" && name.Equals(one.ConstructorArguments[0].Value))
         || (owner.BaseType is { } inherited && IsFormer(inherited, name));
 
-    private static bool IsComputed(JsonPropertyInfo property) => property is { Set: null, AssociatedParameter: null }
-        && property.AttributeProvider is PropertyInfo member
-        && member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic)
-            is null;
-
-    private static bool IsUnordered(Type type) => type.GetInterfaces().Append(type).Any(one => one.Name
-        is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1" or "IDictionary`2" or "IReadOnlyDictionary`2" or "ConcurrentBag`1");
-
     /// <summary>With <c>ReferenceHandler.Preserve</c>, a list is an object around its elements.</summary>
     private static JsonElement Unwrapped(JsonElement value) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty("$values", out var items) ? items : value;
@@ -82,7 +75,9 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
         || ((stored.ValueKind, written.ValueKind) != (JsonValueKind.Number, JsonValueKind.Number)
             && type.Kind == JsonTypeInfoKind.None && Equals(stored.Deserialize(type), written.Deserialize(type)));
 
-    private string? Compare(JsonTypeInfo? type, string label, JsonElement stored, JsonElement written)
+    private static string Inner(string form) => form.Length > 0 ? form[1..] : "";
+
+    private string? Compare(JsonTypeInfo? type, string label, JsonElement stored, JsonElement written, string form = "")
     {
         if (type is { Type.IsEnum: true } && stored.ValueKind == JsonValueKind.Number && InEnum(type, stored) is { } why)
             return why;
@@ -93,8 +88,10 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
         return (type.Kind, was.ValueKind, now.ValueKind) switch
         {
             (JsonTypeInfoKind.Object, JsonValueKind.Object, JsonValueKind.Object) => InObject(type, was, now),
-            (JsonTypeInfoKind.Dictionary, JsonValueKind.Object, JsonValueKind.Object) => InEntries(type, label, was, now),
-            (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, JsonValueKind.Array) => InItems(type, label, was, now),
+            (JsonTypeInfoKind.Dictionary, JsonValueKind.Object, JsonValueKind.Object) => InEntries(type, label, was, now, form),
+            (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, JsonValueKind.Array) => InItems(type, label, was, now, form),
+            _ when form is [JsonForms.Offset] && type.Type == typeof(DateTime) =>
+                JsonElement.DeepEquals(was, now) ? null : Altered(label),
 
             // A setter or a hook may replace null by an empty value.
             _ => (was.ValueKind == JsonValueKind.Null && type.Kind != JsonTypeInfoKind.None && IsEmpty(now))
@@ -120,6 +117,7 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
 
     private string? InObject(JsonTypeInfo type, JsonElement stored, JsonElement written)
     {
+        var declared = type;
         if (type.PolymorphismOptions is { } kinds && stored.TryGetProperty(kinds.TypeDiscriminatorPropertyName, out var id))
         {
             if (Array.Find(writers.ChangesOf(type), one => one.Code == id.ToString()).Why is { } why) return why;
@@ -134,13 +132,21 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
         foreach (var member in stored.EnumerateObject())
         {
             JsonElement? now = members.Remove(member.Name, out var value) ? value : null;
+            if (now is null && HasMovedDown(declared, type.Type, member)) return Gone(NameOf(type.Type), member.Name);
             if (InMember(type, PropertyOf(member.Name), member, now) is { } why) return why;
         }
 
-        foreach (var (_, value) in members.Where(one => PropertyOf(one.Key) is { } property && !IsComputed(property)))
+        foreach (var (_, value) in members.Where(one => PropertyOf(one.Key) is { } property && !JsonForms.IsComputed(property)))
             (_hasNew, HasNewData) = (true, HasNewData || !IsEmpty(value));
         return null;
     }
+
+    /// <summary>Whether a member that an object has stored is now only in a type that derives from the object's.</summary>
+    private bool HasMovedDown(JsonTypeInfo declared, Type owner, JsonProperty stored) =>
+        !IsEmpty(stored.Value) && writers.FormOf(owner, stored.Name).Length > 0 && !IsFormer(owner, stored.Name)
+        && declared.PolymorphismOptions?.DerivedTypes.Any(one => one.DerivedType.IsSubclassOf(owner)
+            && JsonCodes.ContractIn(declared, one.DerivedType)?.Properties.Any(property => property.Name == stored.Name
+                && property.DeclaringType.IsSubclassOf(owner)) == true) == true;
 
     private string? InMember(JsonTypeInfo owner, JsonPropertyInfo? property, JsonProperty stored, JsonElement? written)
     {
@@ -156,9 +162,11 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
 
         // One that is not written is ignored on purpose, has its default value, or only has a setter.
         if (written is not { } now) return null;
-        if (IsComputed(property))
+        var form = writers.FormOf(owner.Type, stored.Name);
+        if (JsonForms.IsComputed(property))
         {
             var isKept = IsEmpty(stored.Value) || JsonElement.DeepEquals(stored.Value, now) || IsFormer(owner.Type, stored.Name);
+            if (!isKept && form.Length > 0) return Gone(name, stored.Name);
             if (!isKept) _gone ??= Gone(name, stored.Name);
             return null;
         }
@@ -172,10 +180,10 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
             || (isScalar && owner.Type.IsAssignableTo(typeof(IJsonOnDeserialized)))
             || (isScalar && stored.Value.ValueKind != now.ValueKind
                 && (property.NumberHandling ?? owner.NumberHandling) is not null);
-        return Compare(type, $"{name}.{stored.Name}", stored.Value, mayChange ? stored.Value : now);
+        return Compare(type, $"{name}.{stored.Name}", stored.Value, mayChange ? stored.Value : now, form);
     }
 
-    private string? InEntries(JsonTypeInfo type, string label, JsonElement stored, JsonElement written)
+    private string? InEntries(JsonTypeInfo type, string label, JsonElement stored, JsonElement written, string form)
     {
         var (items, entries) = (JsonCodes.ContractIn(type, type.ElementType), written.EnumerateObject().ToArray());
         var (byKey, place) = (entries.ToLookup(entry => entry.Name, StringComparer.Ordinal), 0);
@@ -185,21 +193,27 @@ internal sealed class JsonComparison(ReadAs purpose, JsonCodes writers)
             var now = byKey.Contains(entry.Name) ? byKey[entry.Name].First().Value
                 : entries.Length == stored.GetPropertyCount() ? entries[place].Value
                 : (JsonElement?)null;
-            if ((now is null ? Altered(label) : Compare(items, label, entry.Value, now.Value)) is { } why) return why;
+            if (now is null) return Altered(label);
+            if (Compare(items, label, entry.Value, now.Value, Inner(form)) is { } why) return why;
             place++;
         }
 
         return null;
     }
 
-    private string? InItems(JsonTypeInfo type, string label, JsonElement stored, JsonElement written)
+    private string? InItems(JsonTypeInfo type, string label, JsonElement stored, JsonElement written, string form)
     {
         if (stored.GetArrayLength() != written.GetArrayLength()) return Altered(label);
         var items = JsonCodes.ContractIn(type, type.ElementType);
-        var pairs = IsUnordered(type.Type)
+        var now = JsonForms.OrderOf(type.Type);
+        var was = form is [JsonForms.List or JsonForms.Stack, ..] ? form[0] : now;
+        if ((was == JsonForms.Stack) != (now == JsonForms.Stack) && stored.GetArrayLength() > 1)
+            return $"{label} would be upside down (keep a stack a stack, and a list a list)";
+        var pairs = was == JsonForms.Unordered
             ? Pairs(items, stored, written)
             : stored.EnumerateArray().Zip(written.EnumerateArray());
-        return pairs.Select(pair => Compare(items, label, pair.Item1, pair.Item2)).FirstOrDefault(why => why is not null);
+        return pairs.Select(pair => Compare(items, label, pair.Item1, pair.Item2, Inner(form)))
+            .FirstOrDefault(why => why is not null);
     }
 
     /// <summary>Pairs the elements of two sets. Most have kept their text or their order, so few are tried with all.</summary>

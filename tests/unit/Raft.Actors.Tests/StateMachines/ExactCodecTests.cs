@@ -78,6 +78,26 @@ public sealed class ExactCodecTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("""{"Seats":["A1"]}""", "Hall.Seats has a value that this build does not read")]
+    [InlineData("""{"Undo":{"a":[1,1]}}""", "Hall.Undo would be upside down")]
+    [InlineData("""{"Queue":[3,1,2]}""", "Hall.Queue gets another value")]
+    [InlineData("""{"Opens":"2027-01-05T23:00:00-01:23"}""", "Hall.Opens gets another value")]
+    [InlineData("""{"Stage":{"Lights":5}}""", "Stage.Lights has a value that this build does not read")]
+    [InlineData("""{"Seats":[],"Undo":{"a":[1]},"Queue":[1,2],"Stage":{"$type":"lit","Lights":5}}""", null)]
+    public void A_member_that_was_stored_in_another_form_is_refused_if_its_value_would_change(string json, string? why)
+    {
+        var refusal = Refusal<Hall>(json, ReadAs.Extensible, JsonCodes.Parse(Codec.CodesOf(typeof(Old.Hall))));
+
+        Assert.Equal(why is null ? null : $"Hall would be misread: {why}", refusal?.Split(" (")[0].Split(" when")[0]);
+    }
+
+    [Fact]
+    public void A_whole_state_that_was_a_list_is_not_read_as_a_stack() => Assert.Contains(
+        "upside down",
+        Refusal<Stack<int>>("[1,1]", writers: JsonCodes.Parse(Codec.CodesOf(typeof(List<int>)))),
+        StringComparison.Ordinal);
+
     [Fact]
     public void Enums_of_one_name_are_told_apart()
     {
@@ -181,6 +201,18 @@ public sealed class ExactCodecTests
 
     internal sealed record Child() : Parent(Children: []);
 
+    internal sealed record Hall(Dictionary<string, Stack<int>> Undo, SortedSet<int> Queue, DateTime Opens, Stage Stage)
+    {
+        private readonly List<string> _sold = [];
+
+        public IEnumerable<string> Seats => _sold;
+    }
+
+    [JsonDerivedType(typeof(LitStage), "lit")]
+    internal record Stage;
+
+    internal sealed record LitStage(int Lights) : Stage;
+
     internal sealed record Consent(bool Shares = true);
 
     internal sealed class Ticket
@@ -212,5 +244,10 @@ public sealed class ExactCodecTests
         internal abstract record Payment;
 
         internal sealed record Cash : Payment;
+
+        internal sealed record Hall(
+            List<string> Seats, Dictionary<string, List<int>> Undo, List<int> Queue, DateTimeOffset Opens, Stage Stage);
+
+        internal sealed record Stage(int Lights);
     }
 }
