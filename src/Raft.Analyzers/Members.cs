@@ -20,6 +20,9 @@ internal static class Members
         ["System.Random.Shared"] = Rules.Randomness,
         ["System.Random..ctor"] = Rules.Randomness,
         ["System.IO.Path.GetRandomFileName"] = Rules.Randomness,
+        ["System.Security.Cryptography.SymmetricAlgorithm.GenerateIV"] = Rules.Randomness,
+        ["Microsoft.AspNetCore.Identity.PasswordHasher.HashPassword"] = Rules.Randomness,
+        ["Microsoft.AspNetCore.Identity.IPasswordHasher.HashPassword"] = Rules.Randomness,
         ["System.DateTime.ToLocalTime"] = Rules.Outside,
         ["System.DateTimeOffset.ToLocalTime"] = Rules.Outside,
         ["System.DateTimeOffset.LocalDateTime"] = Rules.Outside,
@@ -30,6 +33,7 @@ internal static class Members
         ["System.Threading.Tasks.Task.Run"] = Rules.Asynchrony,
         ["System.Threading.Tasks.Task.ContinueWith"] = Rules.Asynchrony,
         ["System.Threading.Tasks.TaskFactory.StartNew"] = Rules.Asynchrony,
+        ["System.Linq.ParallelEnumerable.AsParallel"] = Rules.Asynchrony,
         ["System.Threading.Thread.Start"] = Rules.Asynchrony,
         ["System.Threading.ThreadPool.QueueUserWorkItem"] = Rules.Asynchrony,
         ["System.Globalization.CultureInfo.CurrentCulture"] = Rules.Culture,
@@ -37,6 +41,7 @@ internal static class Members
         ["System.HashCode.Combine"] = Rules.Hashes,
         ["System.HashCode.ToHashCode"] = Rules.Hashes,
         ["string.GetHashCode"] = Rules.Hashes,
+        ["System.StringComparer.GetHashCode"] = Rules.Hashes,
         ["object.GetHashCode"] = Rules.Hashes,
     };
 
@@ -75,6 +80,12 @@ internal static class Members
             Injected(call),
         IInterpolationOperation { Expression.Type: { } type } part when IsLocal(type) && !IsInvariant(part) =>
             (Rules.Culture, $"An interpolated {type.Name}"),
+        IBinaryOperation or ICompoundAssignmentOperation when operation.Type?.SpecialType == SpecialType.System_String =>
+            Spelled(operation.ChildOperations),
+        IInvocationOperation { TargetMethod: var method } call when Spells(method) && !TakesProvider(method) =>
+            Spelled(call.Arguments.Select(one => one.Value)),
+        IInvocationOperation { TargetMethod.Name: "GetHashCode", Instance.Type: { IsRecord: true } record } =>
+            (Rules.Hashes, $"{record.Name}.GetHashCode"),
         IInvocationOperation { TargetMethod.Name: "ToString", Arguments.Length: 1 } call
             when IsRoundTrip(call.Arguments[0].Value, call.TargetMethod.ContainingType) => null,
         _ => CallGraph.UsedBy(operation) is { } member and not IFieldSymbol ? Find(member) : null,
@@ -96,6 +107,19 @@ internal static class Members
             "Compare" or "CompareTo" => method.ContainingType,
             _ => null,
         })?.SpecialType == SpecialType.System_String;
+
+    private static bool Spells(IMethodSymbol method) => (method.ContainingType.Name, method.Name)
+        is ("String", "Concat" or "Format" or "Join") or ("StringBuilder", "Append" or "AppendFormat" or "AppendJoin")
+        or ("Convert", "ToString") && method.ContainingType.IsOfDotNet();
+
+    /// <summary>Finds a value, or a collection of values, that is turned into text.</summary>
+    private static (DiagnosticDescriptor Rule, string What)? Spelled(IEnumerable<IOperation> values) =>
+        values.Select(value => value.Unconverted().Type).OfType<ITypeSymbol>()
+            .Select(type => (type as IArrayTypeSymbol)?.ElementType ?? (type as INamedTypeSymbol)?.TypeArguments.FirstOrDefault()
+                ?? type)
+            .FirstOrDefault(IsLocal) is { } local
+            ? (Rules.Culture, $"The text of a {local.Name}")
+            : null;
 
     private static bool IsInputOrOutput(string type) =>
         type.StartsWith("System.IO.", StringComparison.Ordinal) || type.StartsWith("System.Net.", StringComparison.Ordinal);
@@ -141,6 +165,9 @@ internal static class Members
         "ToUpper" or "ToLower" => type == "string" && method.Parameters.Length == 0,
         "ToString" => IsLocal(method.ContainingType) && !TakesProvider(method),
         "Parse" or "TryParse" => IsLocal(method.ContainingType) && !TakesProvider(method),
+        _ when type == "System.Convert" =>
+            method.Parameters is { Length: 1 } one && one[0].Type.SpecialType == SpecialType.System_String
+            && IsLocal(method.ReturnType),
         _ => SortsText(method),
     };
 

@@ -50,11 +50,11 @@ internal sealed class SharedObjects(CallGraph graph)
         if (isState || holder is not null) _uses.Add(new Use(source, shared, holder, owner.ContainingType));
     }
 
-    /// <summary>Whether a method serves only <c>NewState</c>, of whose result each actor gets a copy.</summary>
+    /// <summary>Whether a method serves only the library's call of <c>NewState</c>, which copies the result.</summary>
     private bool IsCopied(ISymbol method, HashSet<IOperation> seen) =>
-        method is IMethodSymbol { Name: "NewState", IsOverride: true }
-        || (method is IMethodSymbol { MethodKind: not MethodKind.Constructor } && _calls.Contains(CallGraph.KeyOf(method))
-            && _calls[CallGraph.KeyOf(method)].All(call => seen.Add(call) && IsCopied(graph.OwnerOf(call), seen)));
+        method is IMethodSymbol { MethodKind: not MethodKind.Constructor }
+        && (method is { Name: "NewState", IsOverride: true } || _calls.Contains(CallGraph.KeyOf(method)))
+        && _calls[CallGraph.KeyOf(method)].All(call => seen.Add(call) && IsCopied(graph.OwnerOf(call), seen));
 
     /// <summary>Returns the uses that put such an object into a state of one of these types.</summary>
     public IEnumerable<IMemberReferenceOperation> In(IEnumerable<ITypeSymbol> states, ProgramFacts facts)

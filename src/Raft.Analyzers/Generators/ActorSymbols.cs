@@ -107,7 +107,7 @@ internal static class ActorSymbols
                 .FirstOrDefault(method => method.Overrides(first)) ?? first
             : null;
 
-    private static bool Overrides(this IMethodSymbol method, IMethodSymbol other) =>
+    public static bool Overrides(this IMethodSymbol method, IMethodSymbol other) =>
         method.OverriddenMethod is { } overridden && (overridden.Is(other) || overridden.Overrides(other));
 
     private static bool HasOwn(this ISymbol symbol, string attribute) =>

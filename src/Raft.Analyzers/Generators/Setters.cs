@@ -76,6 +76,6 @@ internal static class Setters
 
     private static ControlFlowBranch?[] WaysOfNewActor(BasicBlock block) =>
         block.BranchValue is IPropertyReferenceOperation { Property: { Name: "Exists" } exists } && IsOfContext(exists)
-            ? [block.ConditionKind == ControlFlowConditionKind.WhenFalse ? block.ConditionalSuccessor : block.FallThroughSuccessor]
+            ? [block.ConditionKind == ControlFlowConditionKind.WhenTrue ? block.FallThroughSuccessor : block.ConditionalSuccessor]
             : [block.ConditionalSuccessor, block.FallThroughSuccessor];
 }

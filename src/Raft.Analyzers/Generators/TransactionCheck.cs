@@ -44,7 +44,7 @@ internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor, 
         var created = graph.Reach(creation);
         while (true)
         {
-            var code = graph.Reach(body, Runs, further: use => Runs(use) ? graph.CodeOf(OwnTarget(use)) : []);
+            var code = graph.Reach(body, Runs, further: Further);
             var holders = code.Concat(created).Where(one => IsSelf(one) && !one.IsStored(lambda)).SelectMany(HoldersOf).ToArray();
             if (holders.All(_holders.Contains))
                 return code.Where(
@@ -57,12 +57,20 @@ internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor, 
     private bool Runs(IOperation use) => !use.IsStored(lambda) && !Begins(use)
         && (CallGraph.UsedBy(use)?.ContainingType?.IsActorInterface() != true || IsSelf(use.Receiver()));
 
+    /// <summary>A field may have a table of lambdas.</summary>
+    private IEnumerable<IOperation> Further(IOperation use) =>
+        Runs(use) ? graph.CodeOf((ISymbol?)OwnTarget(use) ?? (use as IFieldReferenceOperation)?.Field) : [];
+
     private bool Begins(IOperation use) => OwnTarget(use)?.IsTransaction() == true;
 
     /// <summary>The actor's method that an operation calls on the actor's object; null for none.</summary>
     private IMethodSymbol? OwnTarget(IOperation use) => CallGraph.UsedBy(use) is IMethodSymbol method && IsSelf(use.Receiver())
-        ? actor.ImplementationOf(method) ?? method
+        ? actor.ImplementationOf(method) ?? (use is IInvocationOperation { IsVirtual: false } ? method : OverrideOf(method))
         : null;
+
+    private IMethodSymbol OverrideOf(IMethodSymbol method) =>
+        actor.AndBases().SelectMany(type => type.GetMembers(method.Name)).OfType<IMethodSymbol>()
+            .FirstOrDefault(one => one.Overrides(method)) ?? method;
 
     private bool IsSelf(IOperation? value) => value switch
     {
@@ -74,6 +82,9 @@ internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor, 
         IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance, Type: { } type } =>
             actor.AndBases().Concat(actor.AllInterfaces.Where(ActorSymbols.IsActorInterface))
                 .Any(one => one.OriginalDefinition.Is(type.OriginalDefinition)),
+
+        // Other actors are known only by their interfaces.
+        _ when actor.Is(value.Type) => true,
         _ => (ValueFlow.Named(value) ?? CallGraph.UsedBy(value)) is { } holder && _holders.Contains(CallGraph.KeyOf(holder)),
     };
 

@@ -93,6 +93,7 @@ public sealed class ReplicatedActorAnalyzerTests
         "public class Tier { public static Tier Top = new(); public int N { get; private set; } void Up() => N++; } "
         + "public Tier Own;",
         "void Do() => State.Own = CartState.Tier.Top;")]
+    [InlineData($"{Empty} {Items}", $"{First} CartState.Empty; void Reset() => State = NewState();")]
     public async Task A_mutable_object_that_all_actors_would_share_is_reported(string state, string actor) => Assert.StartsWith(
         "RAFT026: Each actor would store what the others have changed in ",
         Assert.Single(await WarningsAsync(state, actor)),

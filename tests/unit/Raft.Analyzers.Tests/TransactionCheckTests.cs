@@ -14,6 +14,8 @@ public sealed class TransactionCheckTests
     [InlineData("public Task Close() => this.ShipAll();")]
     [InlineData("public Task Close() => new Clerk(this).Go();")]
     [InlineData("readonly Clerk _clerk; public Cart() => _clerk = new(this); public Task Close() => _clerk.Go();")]
+    [InlineData("public Task Close() => Finish(); [Transaction] protected override Task Step() => Task.CompletedTask;")]
+    [InlineData("static readonly Func<Cart, Task>[] Steps = [cart => cart.Pay()]; public Task Close() => Steps[0](this);")]
     public async Task A_command_that_calls_a_transaction_of_its_own_class_is_reported(string members) =>
         Assert.Equal(["RAFT027"], await ProblemsAsync(members));
 
@@ -50,7 +52,12 @@ public sealed class TransactionCheckTests
             interface ICart : IActor { [Transaction] Task Pay(); Task Ship(); Task Close(); }
             static class Carts { public static Task ShipAll(this ICart cart) => cart.Ship(); }
             class Clerk(ICart cart) { public Task Go() => cart.Ship(); }
-            class Cart : ReplicatedActor<int>, ICart
+            class Basis : ReplicatedActor<int>
+            {
+                protected Task Finish() => Step();
+                protected virtual Task Step() => Task.CompletedTask;
+            }
+            class Cart : Basis, ICart
             {
                 public async Task Pay() => State++;
                 [Transaction] public async Task Ship() => State++;

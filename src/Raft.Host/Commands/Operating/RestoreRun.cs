@@ -71,7 +71,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
         }
 
         target.Finish();
-        if (request.Group is { } only) Warn($"The folder has only the group {only}. Any other group of the program begins empty.");
+        if (request.Group is { } only) Warn($"Only {only} was restored. Any other group of the program begins empty.");
         _cluster!.WriteDone(leader, former: []);
     }
 

@@ -18,7 +18,8 @@ public sealed class KeyOwnerTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
-    public Task The_client_of_a_state_machine_refuses_the_key_of_another_user() => RefusesBobAsync(user => new Claim("sub", user));
+    public Task The_client_of_a_state_machine_refuses_the_key_of_another_user() =>
+        RefusesBobAsync(user => new Claim("sub", user));
 
     [Theory]
     [InlineData("sub")]
