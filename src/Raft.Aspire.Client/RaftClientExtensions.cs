@@ -2,9 +2,8 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Aspire.Client;
 using Raft.Client;
-using Former = Raft.Aspire.Client;
-using ReadHealthCheck = Raft.Aspire.Client.ReadHealthCheck;
 
 namespace Microsoft.Extensions.Hosting;
 
@@ -29,8 +28,6 @@ public static class RaftClientExtensions
             ?? throw new InvalidOperationException(
                 $"ConnectionStrings:{connectionName} is not set. Set it, or call WithReference in the app host.")));
         builder.Services.TryAddSingleton(Client);
-        builder.Services.AddKeyedSingleton(connectionName, (services, _) => new Former.RaftKeyValueClient(Client(services)));
-        builder.Services.TryAddSingleton(services => services.GetRequiredKeyedService<Former.RaftKeyValueClient>(connectionName));
         if (!healthCheck) return;
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
             $"raft.client.{connectionName}", services => new ReadHealthCheck(Client(services)), failureStatus: null, ["ready"]));

@@ -1,10 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Client;
 
 namespace Raft.Aspire.Client;
 
 /// <summary>Reads a key, which need not exist. Unlike <c>/health/ready</c>, a read also proves that the token is valid.</summary>
-internal sealed class ReadHealthCheck(Raft.Client.RaftKeyValueClient client) : IHealthCheck
+internal sealed class ReadHealthCheck(RaftKeyValueClient client) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -14,7 +15,7 @@ internal sealed class ReadHealthCheck(Raft.Client.RaftKeyValueClient client) : I
             await ReadAsync(cancellationToken).ConfigureAwait(false);
             return HealthCheckResult.Healthy();
         }
-        catch (Raft.Client.RaftRequestException e)
+        catch (RaftRequestException e)
         {
             return new HealthCheckResult(context.Registration.FailureStatus, e.Message);
         }
@@ -26,7 +27,7 @@ internal sealed class ReadHealthCheck(Raft.Client.RaftKeyValueClient client) : I
         {
             await client.GetAsync("health-check", cancellationToken).ConfigureAwait(false);
         }
-        catch (Raft.Client.RaftRequestException e) when (e.StatusCode == HttpStatusCode.Forbidden)
+        catch (RaftRequestException e) when (e.StatusCode == HttpStatusCode.Forbidden)
         {
             // A token with prefixes may not read that key. It may ask for a lease, which needs a majority too.
             await client.Leases.GetAsync(lease: long.MaxValue, cancellationToken: cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 
@@ -15,7 +14,7 @@ internal static class StateMachineTrial
     {
         try
         {
-            return Former.Implementing(create(), nameof(IStateMachine.Apply)).GetType();
+            return create().GetType();
         }
         catch (Exception e)
         {

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Raft.Actors.Compatibility;
 
 namespace Raft.Actors.StateMachines;
 
@@ -30,7 +29,7 @@ namespace Raft.Actors.StateMachines;
 /// }
 /// </code>
 /// </example>
-public interface IStateMachine : IFormerStateMachine
+public interface IStateMachine
 {
     /// <summary>
     /// Applies a committed command. For an invalid command, return a result that says so. An exception stops the node, because
@@ -40,9 +39,7 @@ public interface IStateMachine : IFormerStateMachine
     /// <param name="command">The command's bytes. They never change, but they are part of a larger array, so copy what you
     /// keep.</param>
     /// <returns>The result for the client. It is stored in case the command is sent again; its bytes must not change.</returns>
-#pragma warning disable RAFT100
-    ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => Apply(context.Index, command);
-#pragma warning restore RAFT100
+    ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command);
 
     /// <summary>
     /// Answers a query without changing any state. If it throws, the client gets a refusal with the exception's message.

@@ -1,5 +1,4 @@
 using System.Collections;
-using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
 using Raft.Programs.Configuration;
 
@@ -46,7 +45,6 @@ internal static class KnownVariables
         from name in names
         where name.StartsWith("RAFT_", StringComparison.OrdinalIgnoreCase)
             && !All.Contains(name)
-            && name != RaftKeys.VariableOf(Former.VolatileKey)
             && !OfScripts.Contains(name)
             && !IsOfKubernetes(name, names)
         let nearest = All.MinBy(known => Spelling.Distance(name.ToUpperInvariant(), known))

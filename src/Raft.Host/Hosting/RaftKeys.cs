@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration.Hocon;
-using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
 using Raft.Programs.Configuration;
 
@@ -27,7 +26,7 @@ internal static partial class RaftKeys
     public static string Overrides(Variables variables)
     {
         var hocon = new StringBuilder();
-        foreach (var key in All.Keys.Except(IdentityKeys.All).Append(Former.VolatileKey))
+        foreach (var key in All.Keys.Except(IdentityKeys.All))
         {
             var variable = VariableOf(key);
             if (variables[variable] is { } value)

@@ -4,9 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
+using Raft.Aspire.Client;
 using Raft.Client;
 using Xunit;
-using Former = Raft.Aspire.Client;
 
 namespace Raft.Aspire.Tests;
 
@@ -96,7 +96,7 @@ public sealed class FailoverTests
     public async Task The_health_check_says_why_the_cluster_refuses_a_read()
     {
         using var store = Client("401");
-        var check = new Former.ReadHealthCheck(store);
+        var check = new ReadHealthCheck(store);
 
         var result = await check.CheckHealthAsync(new() { Registration = new("raft", check, null, null) });
 
@@ -114,28 +114,16 @@ public sealed class FailoverTests
     }
 
     [Fact]
-    public async Task The_client_under_its_former_name_fails_over_and_throws_its_former_exception()
-    {
-        using var store = new Former.RaftKeyValueClient(Client("503 200 200 504 401 401"));
-
-        Assert.Equal(3, await store.PutAsync("k", "v"));
-        Assert.Equal("red", (await store.GetAsync("k"))?.Text);
-        var e = await Assert.ThrowsAsync<Former.RaftRequestException>(() => store.DeleteAsync("k"));
-        await Assert.ThrowsAsync<Former.RaftRequestException>(async () => await store.ListAsync().ToArrayAsync());
-
-        Assert.Equal((true, HttpStatusCode.Unauthorized, "abbbcc"), (e.IsOutcomeUnknown, e.StatusCode!.Value, Nodes));
-    }
-
-    [Fact]
-    public void A_service_gets_the_client_under_both_names()
+    public void A_service_gets_the_same_client_with_and_without_its_name()
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration["ConnectionStrings:raft"] = "Endpoints=http://localhost:1";
         builder.AddRaftClient("raft", healthCheck: false);
         using var host = builder.Build();
 
-        foreach (var type in new[] { typeof(RaftKeyValueClient), typeof(Former.RaftKeyValueClient) })
-            Assert.Same(host.Services.GetRequiredKeyedService(type, "raft"), host.Services.GetRequiredService(type));
+        Assert.Same(
+            host.Services.GetRequiredKeyedService<RaftKeyValueClient>("raft"),
+            host.Services.GetRequiredService<RaftKeyValueClient>());
     }
 
     [Fact]

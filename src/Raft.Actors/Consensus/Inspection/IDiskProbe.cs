@@ -1,4 +1,3 @@
-using Raft.Actors.Compatibility;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Inspection;
@@ -7,13 +6,11 @@ namespace Raft.Actors.Inspection;
 /// Measures the disk of a node's journal for <see cref="Groups.GroupInspection.DiagnoseAllAsync"/>. The library does not access
 /// files: a program that keeps the journal on a disk implements it.
 /// </summary>
-public interface IDiskProbe : IFormerDiskProbe
+public interface IDiskProbe
 {
     /// <summary>Measures the disk. The library makes one call at a time, and waits at most 1.5 seconds for it.</summary>
     /// <param name="cancellationToken">Stops the measurement: the node's process no longer waits for it.</param>
     /// <returns>The result. <see cref="DiskDiagnostics.Problem"/> describes a failure; the method does not throw it.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-#pragma warning disable RAFT100
-    Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken) => MeasureAsync().WaitAsync(cancellationToken);
-#pragma warning restore RAFT100
+    Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken);
 }

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Raft.Actors.Compatibility;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
@@ -29,7 +28,6 @@ public sealed partial class RaftSettings
     {
         var read = new SettingsReader(config);
         foreach (var setting in Setting.OfNode) setting.Read(read, this);
-        AllowsInMemoryJournal |= Former.IsVolatile(config);
         Client = new ClientSettings(read);
         IsQuotaAutomatic = QuotaAttribute.IsAutomatic(read, "raft.max-state-bytes");
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Raft.Actors.Compatibility;
 
 namespace Raft.Actors.Configuration;
 
@@ -10,7 +9,7 @@ internal sealed class UnknownKeys(string? first) : IExtension
 {
     private const string Groups = "groups";
 
-    private static readonly HashSet<string> Known = [.. Setting.All.Select(setting => setting.Key), Former.VolatileKey];
+    private static readonly HashSet<string> Known = [.. Setting.All.Select(setting => setting.Key)];
 
     private string? First => first;
 

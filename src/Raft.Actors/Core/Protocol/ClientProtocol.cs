@@ -154,7 +154,7 @@ public abstract record ClientReply(long RequestId)
 /// <param name="Term">The term of its entry.</param>
 /// <param name="Result">What the state machine's <c>Apply</c> returned.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
+public sealed record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
     : ClientReply(RequestId);
 
 /// <summary>The session is open on all nodes.</summary>

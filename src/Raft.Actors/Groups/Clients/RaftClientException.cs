@@ -19,9 +19,7 @@ public abstract class RaftClientException : Exception
 /// No node accepted the command, so it was not and will not be applied; or no node answered the query. Retry is safe.
 /// </summary>
 /// <param name="message">The reason.</param>
-#pragma warning disable RAFT100
-public sealed class RaftUnavailableException(string message) : NotDoneException(message);
-#pragma warning restore RAFT100
+public sealed class RaftUnavailableException(string message) : RaftClientException(message);
 
 /// <summary>A limit was reached, and the command was not applied. Retry after a pause.</summary>
 /// <param name="message">The limit.</param>

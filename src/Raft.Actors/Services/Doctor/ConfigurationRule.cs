@@ -1,4 +1,3 @@
-using Raft.Actors.Compatibility;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Doctor;
@@ -69,7 +68,7 @@ internal static class ConfigurationRule
     private static IEnumerable<Finding> Risks(NodeDiagnostics node, SettingNames names)
     {
         var subject = Subject.About(node.NodeId);
-        if (node.Setting("raft.allow-in-memory-journal") == "on" || node.Setting(Former.VolatileKey) == "on")
+        if (node.Setting("raft.allow-in-memory-journal") == "on")
             yield return subject.Warning(
                 $"{node.NodeId} may keep its journal in memory (raft.allow-in-memory-journal = on): "
                 + "a restart loses its votes and entries.",

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Raft.Actors.Clients;
-using Raft.Actors.Compatibility;
 using Raft.Actors.Groups;
 
 namespace Raft.Actors.Hosting;
@@ -30,11 +29,10 @@ public static class RaftServiceExtensions
             .AddOfGroup<IRaftClient>((groups, name) => groups.GetClient(name))
             .AddOfGroup((groups, name) => (RaftClient)groups.GetClient(name))
             .AddOfGroup((groups, name) => groups.GetGroup(name))
-            .AddOfGroup<IRaftGroup>((groups, name) => groups.Reach(name))
-            .AddFormerServices();
+            .AddOfGroup<IRaftGroup>((groups, name) => groups.Reach(name));
     }
 
-    internal static IServiceCollection AddOfGroup<T>(this IServiceCollection services, Func<RaftGroups, string?, T> find)
+    private static IServiceCollection AddOfGroup<T>(this IServiceCollection services, Func<RaftGroups, string?, T> find)
         where T : class
     {
         services.TryAddKeyedSingleton(

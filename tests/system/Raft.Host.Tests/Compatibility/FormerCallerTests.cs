@@ -1,7 +1,5 @@
-using Raft.Host.Hosting;
 using Raft.Host.Tests.Http;
 using Raft.Programs.Compatibility;
-using Raft.Programs.Configuration;
 using Xunit;
 
 namespace Raft.Host.Tests.Compatibility;
@@ -76,19 +74,9 @@ public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedN
         Assert.True(schemas.GetProperty(current).GetProperty("properties").TryGetProperty(field, out _));
     }
 
-    [Fact]
-    public void RAFT_VOLATILE_sets_its_key_without_a_warning()
-    {
-        var variables = new Variables(name => name == "RAFT_VOLATILE" ? "on" : null);
-
-        Assert.Equal("raft.volatile = \"on\"\n", RaftKeys.Overrides(variables));
-        Assert.Empty(KnownVariables.Problems(["RAFT_VOLATILE"]));
-    }
-
     [Theory]
     [InlineData("Raft.Lighthouse.Hosting.ConsoleLogger, raft-lighthouse")]
     [InlineData("Raft.Actors.Serialization.RefusingSerializer, raft-lighthouse")]
-    [InlineData("Raft.Actors.Serialization.RefusingSerializer, Raft.Actors")]
     public void A_class_of_the_former_configuration_is_found(string name) =>
         Assert.NotNull(Type.GetType(FormerClasses.Rename(name)));
 }
