@@ -11,7 +11,7 @@ namespace Raft.Actors.Sql;
 /// </summary>
 /// <param name="config">The section of the dispatcher.</param>
 /// <param name="prerequisites">What the dispatcher needs of its system.</param>
-internal class JournalThread(Config config, IDispatcherPrerequisites prerequisites)
+internal sealed class JournalThread(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
     /// <summary>Starts the thread.</summary>

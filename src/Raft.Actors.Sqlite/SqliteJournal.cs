@@ -15,7 +15,7 @@ namespace Raft.Actors.Sqlite;
 /// so their number limits what waits here. While the disk is full or fails, writes wait for it (docs/design/journal.md).
 /// </summary>
 #pragma warning disable CA1001 // An actor ends with PostStop, which closes the connection.
-internal class SqliteJournal : SyncedJournal, IWithTimers
+internal sealed class SqliteJournal : SyncedJournal, IWithTimers
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);

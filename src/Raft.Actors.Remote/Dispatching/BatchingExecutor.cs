@@ -10,7 +10,7 @@ namespace Raft.Actors.Remote.Dispatching;
 /// </summary>
 /// <param name="config">The section of the dispatcher.</param>
 /// <param name="prerequisites">What the dispatcher needs of its system.</param>
-internal class BatchingExecutor(Config config, IDispatcherPrerequisites prerequisites)
+internal sealed class BatchingExecutor(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
     /// <summary>Creates the executor.</summary>

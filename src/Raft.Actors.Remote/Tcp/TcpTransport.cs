@@ -17,7 +17,7 @@ namespace Raft.Actors.Remote.Tcp;
 /// <c>akka.remote.dot-netty.tcp.transport-class</c> selects it, and it reads the addresses, limits and timeouts in that section.
 /// </summary>
 #pragma warning disable CA1001 // Akka.Remote ends a transport with Shutdown.
-internal class TcpTransport : Transport
+internal sealed class TcpTransport : Transport
 #pragma warning restore CA1001
 {
     /// <summary>How long the transport waits when the process has too many open files.</summary>

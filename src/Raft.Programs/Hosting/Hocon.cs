@@ -1,6 +1,6 @@
+using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Raft.Programs.Addresses;
-using Raft.Programs.Compatibility;
 using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Hosting;
@@ -8,7 +8,7 @@ namespace Raft.Programs.Hosting;
 /// <summary>
 /// Loads configuration from the <c>hocon</c> folder of the program, and derives common settings from variables.
 /// </summary>
-internal static class Hocon
+internal static partial class Hocon
 {
     /// <summary>Loads files. Earlier files override later ones.</summary>
     /// <exception cref="StartupException">A file is missing, does not parse, or is empty but needed.</exception>
@@ -60,7 +60,7 @@ internal static class Hocon
         var path = Path.Combine(AppContext.BaseDirectory, "hocon", file);
         if (!File.Exists(path)) throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
         if (HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable)) is { Length: > 0 } text)
-            return earlier.WithFallback(Parse(path, FormerClasses.Rename(text)));
+            return earlier.WithFallback(Parse(path, RequireClasses(path, text)));
 
         // Without these settings the process would find no cluster or journal. An earlier file may have them instead.
         var needed = Path.GetFileName(file) switch
@@ -73,4 +73,15 @@ internal static class Hocon
             ? earlier
             : throw new StartupException($"{path} has no settings. Restore the file that came with the program.");
     }
+
+    /// <summary>Operators keep their copies of the files, and Akka looks for some classes only after the start.</summary>
+    private static string RequireClasses(string path, string text) =>
+        OwnClass().Matches(text).FirstOrDefault(name => Type.GetType(name.Value) is null) is { } missing
+            ? throw new StartupException(
+                $"{path} names the class '{missing}', which does not exist. Move your edits into the file that came with the "
+                + "program.")
+            : text;
+
+    [GeneratedRegex("""(?<=")Raft(\.\w+)+, [\w.-]+(?=")""")]
+    private static partial Regex OwnClass();
 }

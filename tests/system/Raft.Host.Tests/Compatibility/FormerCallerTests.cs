@@ -1,5 +1,4 @@
 using Raft.Host.Tests.Http;
-using Raft.Programs.Compatibility;
 using Xunit;
 
 namespace Raft.Host.Tests.Compatibility;
@@ -73,10 +72,4 @@ public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedN
 
         Assert.True(schemas.GetProperty(current).GetProperty("properties").TryGetProperty(field, out _));
     }
-
-    [Theory]
-    [InlineData("Raft.Lighthouse.Hosting.ConsoleLogger, raft-lighthouse")]
-    [InlineData("Raft.Actors.Serialization.RefusingSerializer, raft-lighthouse")]
-    public void A_class_of_the_former_configuration_is_found(string name) =>
-        Assert.NotNull(Type.GetType(FormerClasses.Rename(name)));
 }

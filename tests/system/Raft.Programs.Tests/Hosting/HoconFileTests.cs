@@ -74,6 +74,18 @@ public sealed class HoconFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Raft.Programs.Remoting.TcpTransport, Raft.Programs")]
+    [InlineData("Raft.Lighthouse.Hosting.ConsoleLogger, raft-lighthouse")]
+    public void A_file_that_names_a_missing_class_of_the_program_is_refused(string name)
+    {
+        File.WriteAllText(_folder.File("node.conf"), $"# \"Raft.In.Comment, raft\"\nakka.some-class = \"{name}\"");
+
+        var refusal = Assert.Throws<StartupException>(() => Hocon.Load(_folder.File("node.conf")));
+
+        Assert.Contains($"'{name}', which does not exist. Move your edits", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("node.conf", "")]
     [InlineData("gateway.conf", "# comment\n")]
     [InlineData("lighthouse.conf", "{}")]

@@ -8,7 +8,7 @@ namespace Raft.Programs.Tests.Remoting;
 /// <summary>ActorSystems with the programs' transport, and with that of Akka.NET, over loopback.</summary>
 public sealed class TcpTransportTests : IAsyncLifetime
 {
-    private const string Ours = "Raft.Programs.Remoting.TcpTransport, Raft.Programs";
+    private const string Ours = "Raft.Actors.Remote.Tcp.TcpTransport, Raft.Actors.Remote";
     private const string Akkas = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private readonly List<ActorSystem> _systems = [];
