@@ -30,8 +30,7 @@ internal sealed record MemberViewAnswer(
     [property: Description("Why it is unavailable; null if it is available or did not respond.")] string? Problem,
     [property: Description("Its process in the Akka cluster; null if it has none.")] AkkaMemberAnswer? Akka)
 {
-    [Description("Whether it has a vote. Obsolete: use `membership`.")]
-    public bool Member { get; init; } = Membership is MembershipName.Voter or MembershipName.Joining or MembershipName.Leaving;
+    internal bool HasVote => Membership is MembershipName.Voter or MembershipName.Joining or MembershipName.Leaving;
 }
 
 /// <summary>The values of <see cref="MemberViewAnswer.Membership"/>.</summary>

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
-using Raft.Actors.AspNetCore.Compatibility;
 
 namespace Raft.Actors.AspNetCore.Http;
 

@@ -7,7 +7,6 @@ using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.AspNetCore.Compatibility;
 
 namespace Raft.Actors.AspNetCore.Http;
 

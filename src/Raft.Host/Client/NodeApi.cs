@@ -1,10 +1,8 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Client;
 using Raft.Host.Api;
-using Raft.Host.Compatibility;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Client;
@@ -47,10 +45,7 @@ internal sealed class NodeApi : IDisposable
     public string? Group { get; set; }
 
     /// <summary>The JSON format of the API.</summary>
-    public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
-    {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { FormerNodes.Complete } },
-    };
+    public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web);
 
     /// <summary>The URL of the dashboard at the node that gets the requests.</summary>
     public Uri Node => _nodes.Current;
@@ -213,8 +208,6 @@ internal sealed class NodeApi : IDisposable
 
         var body = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         var problem = Parse<ProblemDetails>(body);
-        if (FormerNodes.LacksRoute(answer, problem))
-            return new CommandFailedException($"{Node} runs an earlier release, which can't do this; upgrade all nodes first.");
         if (status == StatusCodes.Status401Unauthorized)
             return new CommandFailedException(ClientCredentials.Refusal(problem.Detail, _variables));
         var isUnknown = problem.Detail is null || (problem.Title == ApiNames.UnknownPath && AreaOf(request) == "placement");

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Host.Api;
-using Raft.Host.Compatibility;
 
 namespace Raft.Host.Http;
 
@@ -21,7 +20,6 @@ internal static class ServedDocument
             made.Info.Contact = options.Contact;
             if (options.Security.RequiresTokens) AccessDocument.RequireTokens(made);
 
-            FormerSchemas.AddTo(made);
             // No host name, so that the document is valid behind any proxy.
             made.Servers = [new OpenApiServer { Url = options.BasePath.Length == 0 ? "/" : options.BasePath }];
             return Task.CompletedTask;

@@ -63,7 +63,7 @@ internal static class MembersText
             $"{node.NodeId} is {node.Membership}: the old and the new voters decide together.",
         { Learner: { WillVote: true, Replaces: { } old } } => $"{node.NodeId} takes the place of {old} once it has caught up.",
         { Learner.WillVote: true } => $"{node.NodeId} gets a vote once it has caught up.",
-        { Member: false } when isPlaced => $"{node.NodeId} has no vote here. The planner gives the votes: see raft placement.",
+        { HasVote: false } when isPlaced => $"{node.NodeId} has no vote here. The planner gives the votes: see raft placement.",
         { Learner: not null } => $"{node.NodeId} is a learner. raft members promote {node.NodeId} gives it a vote.",
         { Membership: MembershipName.Waiting } =>
             $"{node.NodeId} is not a member of the group. raft members add {node.NodeId} adds it.",

@@ -17,11 +17,9 @@ internal static class Product
     /// <summary>The node's actor.</summary>
     public static IType Node => Types.Single(type => type.FullName == "Raft.Actors.Nodes.RaftNode");
 
-    /// <summary>The types of some assemblies, without the obsolete ones, which stand where an earlier release had them.</summary>
+    /// <summary>The types of some assemblies.</summary>
     public static IReadOnlyList<IType> Load(params System.Reflection.Assembly[] assemblies) =>
-        [.. new ArchLoader().LoadAssemblies(assemblies).Build().Types.Where(type => !IsObsolete(type))];
-
-    public static bool IsObsolete(IHasAttributes part) => part.Attributes.Any(a => a.Name == nameof(ObsoleteAttribute));
+        [.. new ArchLoader().LoadAssemblies(assemblies).Build().Types];
 
     /// <summary>Whether a type is in a namespace or in one below it.</summary>
     public static bool IsIn(this IType type, string space) =>

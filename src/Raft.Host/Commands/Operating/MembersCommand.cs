@@ -33,7 +33,7 @@ internal static class MembersCommand
     private static async Task ListAsync(ClientCall call, CancellationToken cancellationToken)
     {
         var (members, text) = await call.Api.GetAsync<MembersAnswer>("/api/members", cancellationToken).ConfigureAwait(false);
-        var needsAdvice = !call.IsJson && members.Nodes.Any(node => !node.Member);
+        var needsAdvice = !call.IsJson && members.Nodes.Any(node => !node.HasVote);
         var found = needsAdvice ? await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false) : null;
         var name = call.Api.Group ?? found?.DefaultGroup;
         var isPlaced = found is { Placement: true }

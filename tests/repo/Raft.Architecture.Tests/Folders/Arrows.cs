@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using ArchUnitNET.Domain;
-using ArchUnitNET.Domain.Dependencies;
 
 namespace Raft.Architecture.Tests.Folders;
 
@@ -12,9 +11,6 @@ internal sealed partial record Arrows
 {
     /// <summary>Stands for the files beside the folders.</summary>
     public const string Root = "";
-
-    /// <summary>The folder with what earlier releases had. It keeps their namespaces, and so it is outside the table.</summary>
-    private const string Compatibility = "Compatibility";
 
     private Arrows(string project, IReadOnlyList<(string Folder, string[] MayUse)> rows)
     {
@@ -37,9 +33,8 @@ internal sealed partial record Arrows
     /// <summary>Beginnings of paths whose namespace a release has fixed, and the path that this namespace stands for.</summary>
     public IReadOnlyList<(string Path, string Namespace)> Released { get; init; } = [];
 
-    /// <summary>The project's files that the table is about.</summary>
-    public IEnumerable<(string Path, string Text)> Sources =>
-        Repository.Sources(Project).Where(file => FolderOf(file.Path) != Compatibility);
+    /// <summary>The project's files.</summary>
+    public IEnumerable<(string Path, string Text)> Sources => Repository.Sources(Project);
 
     public static Arrows Of(string project, IReadOnlyList<(string Folder, string[] MayUse)> rows) => new(project, rows);
 
@@ -69,7 +64,6 @@ internal sealed partial record Arrows
         return (
             from user in folders.Values
             from dependency in user.type.Dependencies
-            where dependency is not IMemberTypeDependency { OriginMember: var member } || !Product.IsObsolete(member)
             from used in dependency.TargetGenericArguments.Select(argument => argument.Type).Append(dependency.Target)
             where !used.IsGenericParameter && Equals(used.Assembly, user.type.Assembly) && folders.ContainsKey(used.FullName)
             let folder = folders[used.FullName].Folder

@@ -1,10 +1,9 @@
-using Raft.Host.Tests.Http;
 using Xunit;
 
-namespace Raft.Host.Tests.Compatibility;
+namespace Raft.Host.Tests.Http;
 
-/// <summary>Scripts, probes, generated clients and configurations that were written for release f196415.</summary>
-public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedNode>
+/// <summary>What scripts and probes may send, and browsers may not.</summary>
+public sealed class ProgramRequestTests(SharedNode shared) : IClassFixture<SharedNode>
 {
     private const string Form = "application/x-www-form-urlencoded";
 
@@ -51,25 +50,5 @@ public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedN
         foreach (var path in new[] { "/metrics", "/health/live", "/health/ready" })
             Assert.StartsWith($"HTTP/1.1 {status}", await GetAsync(path), StringComparison.Ordinal);
         Assert.StartsWith("HTTP/1.1 421", await GetAsync("/api/kv/ready"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_voter_is_a_member()
-    {
-        await _node.PutAsync("/api/kv/ready", "now");
-
-        Assert.True((await _node.GetJsonAsync("/api/members")).GetProperty("nodes")[0].GetProperty("member").GetBoolean());
-    }
-
-    [Theory]
-    [InlineData("ExaminationAnswer", "peers")]
-    [InlineData("MemberSightAnswer", "member")]
-    public async Task A_former_schema_refers_to_one_with_its_fields(string former, string field)
-    {
-        var schemas = (await _node.GetJsonAsync("/openapi.json")).GetProperty("components").GetProperty("schemas");
-
-        var current = schemas.GetProperty(former).GetProperty("allOf")[0].GetProperty("$ref").GetString()!.Split('/')[^1];
-
-        Assert.True(schemas.GetProperty(current).GetProperty("properties").TryGetProperty(field, out _));
     }
 }

@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 
-namespace Raft.Actors.AspNetCore.Compatibility;
+namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
-/// Requests that scripts, probes and scrapers sent to release 0.1, which had no guard against pages of other sites. They
-/// pass the guard because no page can make a browser send them.
+/// Requests of scripts, probes and scrapers that pass the guard against pages of other sites, because no page can make a browser
+/// send them.
 /// </summary>
 internal static class ProgramRequests
 {
