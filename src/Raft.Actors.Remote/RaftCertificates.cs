@@ -4,7 +4,7 @@ using Raft.Actors.Remote.Security;
 namespace Raft.Actors.Remote;
 
 /// <summary>Creates the files of <c>raft cert</c> in code, for tests and for the setup of containers.</summary>
-public static class RaftCertificates
+internal static class RaftCertificates
 {
     /// <summary>
     /// Creates or renews the certificate of a node, for a year, and puts it into the node's folder together with <c>ca.pem</c>.

@@ -31,7 +31,7 @@ public static class RaftTlsExtensions
     /// </example>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="folder">
-    /// A folder with <c>ca.pem</c> and the process's file from <c>raft cert</c> or <see cref="RaftCertificates"/>, or with
+    /// A folder with <c>ca.pem</c> and the process's file from <c>raft cert</c> or <c>Raft:IssueTo</c>, or with
     /// cert-manager's <c>ca.crt</c>, <c>tls.crt</c> and <c>tls.key</c>.
     /// </param>
     /// <param name="configure">Sets the options; null for the defaults.</param>

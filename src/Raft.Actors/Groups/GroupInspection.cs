@@ -7,7 +7,7 @@ using Raft.Actors.Telemetry;
 namespace Raft.Actors.Groups;
 
 /// <summary>Inspects the processes of a group: their actors, disks, clocks and connections. Thread-safe.</summary>
-public sealed class GroupInspection
+internal sealed class GroupInspection
 {
     private readonly ExtendedActorSystem _system;
     private readonly NodeId? _self;

@@ -17,13 +17,13 @@ public interface IRaftGroup
     NodeId? Self { get; }
 
     /// <summary>Inspects the processes of the group: their actors, disks, clocks and connections.</summary>
-    GroupInspection Inspection { get; }
+    internal GroupInspection Inspection { get; }
 
     /// <summary>
     /// The <c>Scope</c> of the Meter of this process's node. It distinguishes the node's metrics from those of other nodes in the
     /// process; null if the process has no node.
     /// </summary>
-    NodeScope? Scope { get; }
+    internal NodeScope? Scope { get; }
 
     /// <summary>
     /// The changes that this process's node applies: what the state machine publishes with its commands. Null if the process has

@@ -64,11 +64,11 @@ public sealed class RaftGateway : IRaftGroup
     /// <inheritdoc/>
     public NodeId? Self => null;
 
-    /// <inheritdoc/>
-    public GroupInspection Inspection { get; }
+    internal GroupInspection Inspection { get; }
 
-    /// <inheritdoc/>
-    public NodeScope? Scope => null;
+    GroupInspection IRaftGroup.Inspection => Inspection;
+
+    NodeScope? IRaftGroup.Scope => null;
 
     /// <inheritdoc/>
     public ChangeLog? Changes => null;

@@ -81,8 +81,9 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>The node. The reference stays valid when the node fails and restarts.</summary>
     public IActorRef Node { get; }
 
-    /// <inheritdoc/>
-    public NodeScope? Scope => field ?? _moving?.Find()?.Scope;
+    internal NodeScope? Scope => field ?? _moving?.Find()?.Scope;
+
+    NodeScope? IRaftGroup.Scope => Scope;
 
     /// <summary>Starts the node, which recovers from its journal and then joins its group. Returns at once.</summary>
     /// <param name="system">
@@ -94,7 +95,6 @@ public sealed class RaftGroup : IRaftGroup
     /// The addresses of the other nodes; null for those in <c>raft.members</c>. <c>WithRaft</c> fills a directory from
     /// Akka.Cluster.
     /// </param>
-    /// <param name="disk">Measures the disk of the journal for diagnostics; null for the journal's own probe, if any.</param>
     /// <exception cref="RaftConfigurationException">
     /// The journal is in memory, and <c>raft.allow-in-memory-journal</c> is off; or Akka.Remote listens beyond loopback without
     /// TLS, and <c>akka.remote.raft-insecure</c> is off.
@@ -103,8 +103,7 @@ public sealed class RaftGroup : IRaftGroup
         ActorSystem system,
         RaftSettings settings,
         Func<IStateMachine> stateMachine,
-        NodeDirectory? directory = null,
-        IDiskProbe? disk = null) => Start(system, settings, stateMachine, directory, disk, vacant: null);
+        NodeDirectory? directory = null) => Start(system, settings, stateMachine, directory, vacant: null);
 
     /// <summary>Starts the node, in the vacant supervisor of a catalogued group if there is one.</summary>
     internal static RaftGroup Start(
@@ -112,7 +111,6 @@ public sealed class RaftGroup : IRaftGroup
         RaftSettings settings,
         Func<IStateMachine> stateMachine,
         NodeDirectory? directory,
-        IDiskProbe? disk,
         IActorRef? vacant)
     {
         UnknownKeys.Refuse(system);
@@ -153,7 +151,7 @@ public sealed class RaftGroup : IRaftGroup
             RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry) { _ownsSupervisor = vacant is null };
         (group._start, group._machine) = (start, newest);
-        if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
+        if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
         return group;
@@ -165,8 +163,9 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>The changes that this node applies. Those of a placed group are copied from its leader.</summary>
     public ChangeLog Changes => field ?? _moving!.Gateway.Mirror;
 
-    /// <inheritdoc/>
-    public GroupInspection Inspection { get; }
+    internal GroupInspection Inspection { get; }
+
+    GroupInspection IRaftGroup.Inspection => Inspection;
 
     /// <inheritdoc/>
     public RaftMonitor Monitor => _monitor.Value;
@@ -245,7 +244,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="NoAnswerException">The delivery did not answer in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<IReadOnlyList<FailedEffect>> GetFailedEffectsAsync(
+    internal async Task<IReadOnlyList<FailedEffect>> GetFailedEffectsAsync(
         TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await AskDeliveryAsync(new GetFailedEffects(MaxFailedEffects), timeout, cancellationToken).ConfigureAwait(false)
             as FailedEffect[] ?? [];
@@ -260,7 +259,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <returns>False if this process has no such effect; then nothing is changed.</returns>
     /// <exception cref="NoAnswerException">The delivery did not answer in time; the effect may still be dropped.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the effect may still be dropped.</exception>
-    public async Task<bool> DropEffectAsync(Guid id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+    internal async Task<bool> DropEffectAsync(Guid id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await AskDeliveryAsync(new DropEffect(id), timeout, cancellationToken).ConfigureAwait(false) is true;
 
     /// <inheritdoc/>

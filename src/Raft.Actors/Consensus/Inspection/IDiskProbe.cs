@@ -4,9 +4,9 @@ namespace Raft.Actors.Inspection;
 
 /// <summary>
 /// Measures the disk of a node's journal for <see cref="Groups.GroupInspection.DiagnoseAllAsync"/>. The library does not access
-/// files: a program that keeps the journal on a disk implements it.
+/// files: the package of a journal implements it.
 /// </summary>
-public interface IDiskProbe
+internal interface IDiskProbe
 {
     /// <summary>Measures the disk. The library makes one call at a time, and waits at most 1.5 seconds for it.</summary>
     /// <param name="cancellationToken">Stops the measurement: the node's process no longer waits for it.</param>

@@ -8,7 +8,7 @@ namespace Raft.Actors.Nodes;
 /// <param name="Role">The node's current role.</param>
 /// <param name="Term">The node's current term.</param>
 /// <param name="Leader">The leader of that term, if known.</param>
-public sealed record RoleChanged(GroupId Group, NodeId Node, RaftRole Role, Term Term, NodeId? Leader);
+internal sealed record RoleChanged(GroupId Group, NodeId Node, RaftRole Role, Term Term, NodeId? Leader);
 
 /// <summary>
 /// Published on the ActorSystem's event stream when a local node stops for good: its journal is damaged or belongs to another

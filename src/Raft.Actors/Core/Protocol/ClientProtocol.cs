@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Raft.Actors.Protocol;
 
 /// <summary>A client's command, or its request to open a session.</summary>
@@ -131,8 +129,7 @@ internal sealed record ClientReplies(IReadOnlyList<ClientReply> Replies)
 
 /// <summary>The answer to one request.</summary>
 /// <param name="RequestId">The answered request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ClientReply(long RequestId)
+internal abstract record ClientReply(long RequestId)
 {
     /// <summary>At least the encoded size of its result or its text.</summary>
     internal int PayloadBytes() => this switch
@@ -153,8 +150,7 @@ public abstract record ClientReply(long RequestId)
 /// <param name="Index">The command's log index.</param>
 /// <param name="Term">The term of its entry.</param>
 /// <param name="Result">What the state machine's <c>Apply</c> returned.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
+internal sealed record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
     : ClientReply(RequestId);
 
 /// <summary>The session is open on all nodes.</summary>
@@ -173,8 +169,7 @@ internal sealed record SessionExpired(long RequestId) : ClientReply(RequestId);
 /// <param name="RequestId">The answered request.</param>
 /// <param name="AppliedIndex">Last log index that the answer reflects.</param>
 /// <param name="Result">What the state machine's <c>Query</c> returned.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueryAnswered(long RequestId, LogIndex AppliedIndex, ReadOnlyMemory<byte> Result)
+internal sealed record QueryAnswered(long RequestId, LogIndex AppliedIndex, ReadOnlyMemory<byte> Result)
     : ClientReply(RequestId);
 
 /// <summary>The receiving node does not lead; the request had no effect.</summary>

@@ -15,7 +15,7 @@ internal sealed record GetDiagnostics
 /// <param name="Versions">Versions of the program, Akka, .NET and the operating system.</param>
 /// <param name="Peers">Its view of the other nodes.</param>
 /// <param name="Disk">Its disk; null if it keeps nothing on a disk or has no <c>IDiskProbe</c>.</param>
-public sealed record NodeDiagnostics(
+internal sealed record NodeDiagnostics(
     NodeId NodeId,
     IReadOnlyList<NamedText> Settings,
     IReadOnlyList<NamedText> Versions,
@@ -57,7 +57,7 @@ internal sealed record TransportDiagnostics(
 /// <summary>A named text value.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Text">The text.</param>
-public sealed record NamedText(string Name, string Text);
+internal sealed record NamedText(string Name, string Text);
 
 /// <summary>The view of another node's process.</summary>
 /// <param name="NodeId">The other node.</param>
@@ -66,7 +66,7 @@ public sealed record NamedText(string Name, string Text);
 /// round trip; negative if it is behind; null without a pong.</param>
 /// <param name="HeardMillisecondsAgo">Time since the last ping from that node; null if none arrived since the process
 /// started.</param>
-public sealed record PeerView(
+internal sealed record PeerView(
     NodeId NodeId, long? RoundTripMicroseconds, long? ClockAheadMilliseconds, long? HeardMillisecondsAgo)
 {
     /// <summary>How often the connection to it was renewed because it was open although no message got through.</summary>
@@ -85,7 +85,7 @@ public sealed record PeerView(
 /// <summary>A node whose ping was received.</summary>
 /// <param name="NodeId">The node.</param>
 /// <param name="MillisecondsAgo">Time since its last ping.</param>
-public sealed record HeardNode(NodeId NodeId, long MillisecondsAgo);
+internal sealed record HeardNode(NodeId NodeId, long MillisecondsAgo);
 
 /// <summary>The disk that a node's journal is on.</summary>
 /// <param name="Folder">The journal's folder.</param>
@@ -95,7 +95,7 @@ public sealed record HeardNode(NodeId NodeId, long MillisecondsAgo);
 /// <param name="JournalMode">The database's journal mode, such as <c>wal, synchronous 2</c>.</param>
 /// <param name="SyncMicroseconds">Durations of a few small synced writes; empty if they failed.</param>
 /// <param name="Problem">Why something could not be measured; null if everything could.</param>
-public sealed record DiskDiagnostics(
+internal sealed record DiskDiagnostics(
     string Folder,
     long FreeBytes,
     long TotalBytes,

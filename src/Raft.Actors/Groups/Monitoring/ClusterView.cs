@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 
 namespace Raft.Actors.Monitoring;
 
 /// <summary>Combines the answers of several nodes into one view of the cluster.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClusterView
+internal static class ClusterView
 {
     /// <summary>
     /// The leader of the only cluster that has one; null if that is uncertain. A node that says it leads may have been replaced

@@ -91,7 +91,7 @@ internal sealed class PlacedReplicas(
             var own = guarded(program.SettingsOf(entry, first));
             IStateMachine NewMachine() => program.Kinds[entry.Kind].StateMachine(entry.Name);
             StateMachineTrial.Run(NewMachine);
-            var group = RaftGroup.Start(system, own, NewMachine, directory, disk: null, supervisor);
+            var group = RaftGroup.Start(system, own, NewMachine, directory, supervisor);
             var node = new RunningNode(entry, group, settings.IsPlacementOn ? null : group.CreateClient());
             lock (_changes)
             {
