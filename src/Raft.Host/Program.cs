@@ -23,8 +23,6 @@ internal static class RaftProgram
             return ExitCode.BadUsage;
         }
 
-        // A restart would replace the invalid bytes before they are refused.
-        if (args.All(NativeText.IsValid)) SimulationRuntime.Ensure(args);
         MemoryEnd.Watch();
         try
         {
