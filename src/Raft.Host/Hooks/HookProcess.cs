@@ -62,7 +62,7 @@ internal static class HookProcess
             await closed.CancelAsync().ConfigureAwait(false);
             await Task.WhenAny(read, Task.Delay(LastReadTimeout, CancellationToken.None)).ConfigureAwait(false);
             lock (output) output.End();
-            return problem is not null && ScriptFile.Problem(script) is { } cause ? $"{problem}: it {cause}" : problem;
+            return problem;
         }
         catch (Win32Exception e)
         {

@@ -2,7 +2,6 @@ using Akka.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
 using Raft.Host.Telemetry;
-using Raft.Host.Tests.Hooks;
 using Raft.Programs.Configuration;
 using Xunit;
 
@@ -85,19 +84,6 @@ public sealed class TypedVariablesTests : IDisposable
             "or 30s for seconds",
             Assert.Throws<BadVariableException>(() => Read(("RAFT_HOOK_TIMEOUT", "30"))).Message,
             StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData("#!/bin/sh\r\ntrue\r\n", "CRLF")]
-    [InlineData("\uFEFF#!/bin/sh\ntrue\n", "byte order mark")]
-    public void A_script_that_an_editor_has_spoiled_is_warned_of(string text, string cause)
-    {
-        var script = HookScript.Write(_folder, "hook", "");
-        File.WriteAllText(script, text);
-
-        Read(("RAFT_ON_LEADER", script));
-
-        Assert.Contains(cause, Assert.Single(_warnings), StringComparison.Ordinal);
-    }
 
     [Fact]
     public void A_file_may_name_the_node_and_the_members()
