@@ -2,7 +2,7 @@ using System.CommandLine;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Launching;
+using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Logging;
 
@@ -16,8 +16,7 @@ internal static class RaftProgram
     /// <returns>The exit code, one of <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(string[] args)
     {
-        args = NativeText.Arguments(args);
-        foreach (var (name, _) in NativeText.InvalidVariables().Where(variable => KnownVariables.All.Contains(variable.Name)))
+        if (Variables.NotUtf8().Intersect(KnownVariables.All).FirstOrDefault() is { } name)
         {
             await Console.Error.WriteLineAsync($"raft: {name} is not valid UTF-8, so raft can't use it as it is.");
             return ExitCode.BadUsage;

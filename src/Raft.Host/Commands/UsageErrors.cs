@@ -2,8 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
-using Raft.Host.Commands.Using;
-using Raft.Host.Launching;
 
 namespace Raft.Host.Commands;
 
@@ -31,13 +29,9 @@ internal static partial class UsageErrors
         return errors.Length == 0 ? [] : [.. errors, $"Run {NameOf(command)} --help for usage."];
     }
 
-    /// <summary>The command of a lock gets any bytes. Everything else is text, in which they would be replaced.</summary>
-    private static string? InvalidText(ParseResult parsed)
-    {
-        var passesOn = parsed.CommandResult.Command is LockCommand && NativeText.IsExact;
-        return parsed.Tokens.TakeWhile(token => !passesOn || token.Type != TokenType.DoubleDash)
-            .Where(token => !NativeText.IsValid(token.Value)).Select(token => NativeText.Readable(token.Value)).FirstOrDefault();
-    }
+    /// <summary>.NET has replaced the bytes that are not UTF-8, so two different keys would become one.</summary>
+    private static string? InvalidText(ParseResult parsed) =>
+        parsed.Tokens.FirstOrDefault(token => token.Value.Contains('\uFFFD', StringComparison.Ordinal))?.Value;
 
     /// <summary>The parser continues after a word that it does not know, so further commands may follow that word.</summary>
     private static Command CommandBefore(ParseResult parsed, string word)

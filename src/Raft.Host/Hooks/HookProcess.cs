@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Raft.Host.Launching;
 
 namespace Raft.Host.Hooks;
 
@@ -79,7 +78,7 @@ internal static class HookProcess
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         foreach (var (name, value) in variables) start.Environment[name] = value;
-        var process = Process.Start(start.KeepingBytes())!;
+        var process = Process.Start(start)!;
         if (!isGuarded) process.StandardInput.Close();
         return process;
     }

@@ -51,6 +51,7 @@ internal sealed record RoleHookOptions
             throw new BadVariableException($"{variable}: {path} is not a file. Name a script or a program, without arguments.");
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Executable) == 0)
             throw new BadVariableException($"{variable}: {path} is not executable. Run chmod +x {path}");
+        Variables.RequireUtf8(path);
         return path;
     }
 

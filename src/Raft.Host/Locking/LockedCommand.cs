@@ -3,7 +3,7 @@ using System.Diagnostics;
 using Raft.Actors.Formatting;
 using Raft.Coordination;
 using Raft.Host.Client;
-using Raft.Host.Launching;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Locking;
 
@@ -25,14 +25,13 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
 
     /// <summary>Finds a typing error before the wait for the lock.</summary>
     /// <exception cref="CommandFailedException">There is no such program.</exception>
+    /// <exception cref="BadVariableException">The program would get a variable with other bytes.</exception>
     public void RequireProgram()
     {
+        Variables.RequireUtf8($"'{words[0]}'");
         if (OperatingSystem.IsWindows() || Environment.GetEnvironmentVariable("PATH") is not { } path) return;
-
-        // .NET has replaced bytes of the PATH, so only the start can tell.
-        if (path.Contains('\uFFFD', StringComparison.Ordinal)) return;
         var folders = words[0].Contains('/', StringComparison.Ordinal) ? [""] : path.Split(':');
-        if (!folders.Any(folder => Posix.Exists(Path.Combine(folder, words[0]))))
+        if (!folders.Any(folder => Path.Exists(Path.Combine(folder, words[0]))))
             throw new CommandFailedException(
                 $"there is no program '{words[0]}'. For a line of shell code, use -- sh -c 'CODE'.", ExitCode.NoSuchProgram);
     }
@@ -106,7 +105,7 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
         start.Environment["RAFT_LOCK_FENCING_TOKEN"] = Readable.Number(held.FencingToken);
         try
         {
-            return Posix.Start(start.KeepingBytes());
+            return Posix.Start(start);
         }
         catch (Win32Exception e)
         {

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Raft.Host.Launching;
 
 namespace Raft.Host.Locking;
 
@@ -54,13 +53,6 @@ internal static class Posix
 
     /// <summary>Returns whether an exit code is that of a process which a signal has ended.</summary>
     public static bool IsOfSignal(int exitCode) => exitCode is > 128 and < 160;
-
-    /// <summary>Returns whether a path exists. Unlike in .NET, it and the current folder may have any bytes.</summary>
-    public static bool Exists(string path) => Access([.. NativeText.Encode(path), 0], mode: 0) == 0;
-
-    [DllImport("libc", EntryPoint = "access")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Access(byte[] path, int mode);
 
     [DllImport("libc", EntryPoint = "kill")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

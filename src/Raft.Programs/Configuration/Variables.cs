@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -38,6 +39,19 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     /// <exception cref="BadVariableException">The value does not parse.</exception>
     public string? Text(string variable, Func<string, string> parse) =>
         Verbatim(variable)?.TrimEnd('\r') is { Length: > 0 } text ? Parse(variable, text, parse) : null;
+
+    /// <summary>Returns the names of this process's variables in which .NET has replaced bytes that are not UTF-8.</summary>
+    public static IEnumerable<string> NotUtf8() =>
+        from DictionaryEntry variable in Environment.GetEnvironmentVariables()
+        where $"{variable.Key}{variable.Value}".Contains('\uFFFD', StringComparison.Ordinal)
+        select (string)variable.Key;
+
+    /// <exception cref="BadVariableException">A program that this process starts would inherit replaced bytes.</exception>
+    public static void RequireUtf8(string program)
+    {
+        if (NotUtf8().FirstOrDefault() is { } name)
+            throw new BadVariableException($"{name} is not valid UTF-8, so {program} can't get it. Convert it, or unset it.");
+    }
 
     /// <summary>Reports a doubt about a value, once.</summary>
     public void Warn(string warning)

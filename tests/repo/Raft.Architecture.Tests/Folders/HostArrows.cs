@@ -5,14 +5,13 @@ internal static class HostArrows
 {
     public static readonly Arrows Table = Arrows.Of("src/Raft.Host",
     [
-        ("Launching", []),
-        ("Hooks", ["Launching"]),
+        ("Hooks", []),
         ("Telemetry", []),
         ("Api", []),
         ("Access", ["Api"]),
         ("Rendering", []),
         ("Client", ["Api"]),
-        ("Locking", ["Client", "Launching"]),
+        ("Locking", ["Client"]),
         ("Watch", ["Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access"]),
         ("Inspection", ["Api", "Access", "Rendering", "Http"]),
@@ -21,9 +20,9 @@ internal static class HostArrows
         ("Commands",
         [
             "Hooks", "Telemetry", "Api", "Rendering", "Client", "Watch", "Inspection",
-            "Access", "Hosting", "Dev", "Locking", "Launching",
+            "Access", "Hosting", "Dev", "Locking",
         ]),
-        (Arrows.Root, ["Client", "Commands", "Hosting", "Launching"]),
+        (Arrows.Root, ["Client", "Commands", "Hosting"]),
     ]);
 
     /// <summary>The folders of the commands follow the headings of <c>raft --help</c>, in their order.</summary>

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Raft.Actors.Clients;
 using Raft.Host.Client;
-using Raft.Host.Launching;
 using Raft.Host.Locking;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Hooks;
@@ -68,30 +67,12 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
     }
 
     [Fact]
-    public async Task A_command_gets_every_byte_of_its_arguments()
+    public async Task A_command_gets_its_arguments_unchanged()
     {
-        byte[] bytes = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(1 + (i % 255))), .. "ü\\c\n"u8];
-
-        await using var run = Lock("bytes", """printf '%s|' "$@" >"$0" """, NativeText.Decode(bytes), "", "--", "--a=b");
+        await using var run = Lock("words", """printf '%s|' "$@" >"$0" """, "ü😀\\c\n'", "", "--", "--a=b");
 
         Assert.Equal(0, await run.ExitCodeAsync());
-        var written = await File.ReadAllBytesAsync(Note);
-        Assert.Equal([.. bytes, .. "||--|--a=b|"u8], written);
-    }
-
-    [Fact]
-    public async Task A_program_gets_every_byte_of_its_variables_and_no_others()
-    {
-        string[] variables = ["A=caf\uDCE9\\n\n", "a.b=it's", "\uDCFF=", "IFS=,", "B=ü"];
-        var start = new ProcessStartInfo("/usr/bin/env", ["-0"]) { RedirectStandardOutput = true };
-        start.Environment.Clear();
-        foreach (var parts in variables.Select(variable => variable.Split('='))) start.Environment[parts[0]] = parts[1];
-
-        using var program = Process.Start(start.KeepingBytes())!;
-        using var output = new MemoryStream();
-        await program.StandardOutput.BaseStream.CopyToAsync(output);
-
-        Assert.Equal(variables.ToHashSet(), NativeText.Decode(output.ToArray()).Split('\0')[..^1].ToHashSet());
+        Assert.Equal("ü😀\\c\n'||--|--a=b|", await File.ReadAllTextAsync(Note));
     }
 
     [Theory]
@@ -99,10 +80,11 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
     [InlineData("kv put k -- caf?")]
     [InlineData("lock caf? -- true")]
     [InlineData("lock job --value=caf? -- true")]
+    [InlineData("lock job -- echo caf?")]
     [InlineData("backup caf?")]
-    public async Task Other_arguments_that_are_not_UTF8_are_refused(string line)
+    public async Task Arguments_that_are_not_UTF8_are_refused(string line)
     {
-        await using var run = new RunningCommand(_node, line.Replace('?', '\uDCE9').Split(' '));
+        await using var run = new RunningCommand(_node, line.Replace('?', '\uFFFD').Split(' '));
 
         Assert.Equal(ExitCode.BadUsage, await run.ExitCodeAsync());
         Assert.StartsWith("'caf\uFFFD' is not valid UTF-8", run.Output, StringComparison.Ordinal);
