@@ -32,9 +32,9 @@ internal sealed class LinesBody
 
     /// <summary>Returns the lines, also the empty ones, so that errors have the numbers of the caller's file.</summary>
     /// <exception cref="RequestProblemException">There are too many, or one is not UTF-8.</exception>
-    public static List<string> Split(ReadOnlySpan<byte> body, long firstLine)
+    public static List<string> Split(ReadOnlyMemory<byte> text, long firstLine)
     {
-        if (body.StartsWith(Encoding.UTF8.Preamble)) body = body[Encoding.UTF8.Preamble.Length..];
+        var body = RequestBody.WithoutMark(text).Span;
         List<string> lines = [];
         foreach (var line in body.TrimEnd((byte)'\n').Split((byte)'\n'))
         {

@@ -58,11 +58,15 @@ internal static class RequestBody
     public static RequestProblemException ValueTooLarge() => RequestProblemException.TooLarge(
         "Value too large", $"The value exceeds the limit of {ApiLimits.MaxValueBytes} bytes. Store it in parts.");
 
+    /// <summary>The JSON readers of .NET skip a byte order mark in a stream, but not in memory.</summary>
+    public static ReadOnlyMemory<byte> WithoutMark(ReadOnlyMemory<byte> body) =>
+        body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+
     private static ReadOnlyMemory<byte> AsJson(ReadOnlyMemory<byte> body)
     {
         if (!Utf8.IsValid(body.Span) || body.Span.Contains((byte)0))
             throw RequestProblemException.BadRequest("Invalid body", "The body is not UTF-8, as JSON must be. Encode it so.");
-        return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+        return WithoutMark(body);
     }
 
     /// <summary>Reads a body of at most some bytes.</summary>

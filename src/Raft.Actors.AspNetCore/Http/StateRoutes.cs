@@ -139,7 +139,7 @@ internal sealed class StateRoutes(Func<ActorInspector> inspector)
             FirstLine = QueryParameters.Number(request, "firstLine", 1, min: 1, long.MaxValue - ApiLimits.MaxImportLines),
         };
         var body = await LinesBody.ReadAsync(request, cancellationToken).ConfigureAwait(false);
-        var import = States.ImportAsync(kind, LinesBody.Split(body.Span, options.FirstLine), options, cancellationToken);
+        var import = States.ImportAsync(kind, LinesBody.Split(body, options.FirstLine), options, cancellationToken);
         try
         {
             var done = await ReplicatedActorRoutes.OfKindAsync(import).ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class HoconFile
         {
             if (new FileInfo(path).Length > MaxBytes) throw new IOException($"It has more than {MaxBytes} bytes.");
 
-            // A byte order mark stands in the middle of files that were joined.
+            // The specification of HOCON counts U+FEFF as white space, anywhere in a file.
             return File.ReadAllText(path).Replace('\uFEFF', ' ').Replace("\r\n", "\n", StringComparison.Ordinal)
                 .Replace('\r', '\n');
         }

@@ -56,7 +56,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     {
         try
         {
-            using var json = JsonDocument.Parse(line.TrimStart('\uFEFF'), Strict);
+            using var json = JsonDocument.Parse(line, Strict);
             var fields = FieldsOf(json.RootElement);
             var kept = fields.TryGetValue("unknown", out var names) ? names.EnumerateArray().Select(name => name.ToString()) : [];
             return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields), kept));

@@ -4,6 +4,7 @@ using System.Text;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Formatting;
 using Raft.Host.Client;
+using Raft.Host.Commands.Shared;
 
 namespace Raft.Host.Commands.Operating;
 
@@ -11,14 +12,6 @@ namespace Raft.Host.Commands.Operating;
 internal static class ImportInput
 {
     private const int BufferBytes = 64 * 1024;
-
-    private static readonly Encoding[] Marked =
-    [
-        Encoding.UTF8,
-        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-    ];
 
     /// <summary>Copies a pipe, which can be read only once, to a private file that ends with this process.</summary>
     public static async Task<Stream> SpoolAsync(Stream pipe, CancellationToken cancellationToken)
@@ -46,11 +39,9 @@ internal static class ImportInput
     public static async IAsyncEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> LinesAsync(
         Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var recoded = Rewind(input) is not UTF8Encoding and var other
-            ? Encoding.CreateTranscodingStream(input, other, Encoding.UTF8, leaveOpen: true)
-            : null;
+        var text = TextInput.AsUtf8(input);
         var (buffer, line, number) = (new byte[BufferBytes], new ArrayBufferWriter<byte>(), 1L);
-        while (await (recoded ?? input).ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var read)
+        while (await text.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var read)
         {
             for (var rest = buffer.AsMemory(0, read); !rest.IsEmpty;)
             {
@@ -67,16 +58,5 @@ internal static class ImportInput
         }
 
         if (line.WrittenCount > 0) yield return (number, line.WrittenMemory);
-    }
-
-    /// <summary>Goes to the first character, and returns the encoding of the byte order mark before it; UTF-8 for none.</summary>
-    private static Encoding Rewind(Stream input)
-    {
-        var start = new byte[4];
-        input.Position = 0;
-        var read = input.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        var marked = Array.Find(Marked, encoding => start.AsSpan(0, read).StartsWith(encoding.Preamble));
-        input.Position = marked?.Preamble.Length ?? 0;
-        return marked ?? Encoding.UTF8;
     }
 }

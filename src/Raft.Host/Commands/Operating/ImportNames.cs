@@ -41,7 +41,6 @@ internal sealed class ImportNames
     /// <summary>Returns null for an empty line, and for a wrong one, of which the service says what is wrong.</summary>
     private static string? NameIn(ReadOnlySpan<byte> line)
     {
-        while (line.StartsWith(Encoding.UTF8.Preamble)) line = line[Encoding.UTF8.Preamble.Length..];
         var json = new Utf8JsonReader(line, isFinalBlock: false, new(new JsonReaderOptions { MaxDepth = MaxDepth }));
         try
         {

@@ -60,18 +60,18 @@ internal static class KeyValueTransaction
         await call.PrintAsync(deleted, RaftJson.Text(deleted), KeyValueText.Write).ConfigureAwait(false);
     }
 
-    /// <summary>Windows PowerShell writes files in UTF-16.</summary>
     private static byte[] AsUtf8(byte[] text)
     {
-        if (text is not ([0xff, 0xfe, ..] or [0xfe, 0xff, ..])) return text;
         try
         {
-            var utf16 = new UnicodeEncoding(bigEndian: text[0] == 0xfe, byteOrderMark: true, throwOnInvalidBytes: true);
-            return Encoding.Convert(utf16, Encoding.UTF8, text);
+            using var utf8 = new MemoryStream();
+            TextInput.AsUtf8(new MemoryStream(text)).CopyTo(utf8);
+            return utf8.ToArray();
         }
         catch (DecoderFallbackException)
         {
-            throw new CommandFailedException("the transaction is not valid UTF-16. Nothing was sent.");
+            throw new CommandFailedException(
+                "the transaction is not in the encoding that its byte order mark names. Nothing was sent.");
         }
     }
 

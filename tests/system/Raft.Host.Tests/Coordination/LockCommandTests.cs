@@ -95,7 +95,7 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
     {
         var run = await CommandLine.RunAsync(_node, [0xff, 0xfe, 0x00, 0xd8], "kv", "txn");
 
-        Assert.Contains("not valid UTF-16", run.EndedWith(ExitCode.Failed).Error, StringComparison.Ordinal);
+        Assert.Contains("not in the encoding", run.EndedWith(ExitCode.Failed).Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -97,6 +97,24 @@ public sealed class ExportImportTests(OrderService service) : IDisposable
         Assert.Matches("not in the encoding", run.EndedWith(ExitCode.Failed).Error);
     }
 
+    [Fact]
+    public async Task A_lone_surrogate_of_UTF16_is_not_stored_as_a_replacement_character()
+    {
+        var halves = $"\uFEFF{LineOf("lone?")}".Split('?').Select(Encoding.Unicode.GetBytes).ToArray();
+
+        var run = await RunAsync([.. halves[0], 0x00, 0xd8, .. halves[1]], "import", "-");
+
+        Assert.Matches("not in the encoding", run.EndedWith(ExitCode.Failed).Error);
+    }
+
+    [Fact]
+    public async Task A_byte_order_mark_within_the_input_is_refused_with_its_line()
+    {
+        var run = await RunAsync(Encoding.UTF8.GetBytes($"{LineOf("joined1")}\n\uFEFF{LineOf("joined2")}"), "import", "-");
+
+        Assert.Matches("Line 2 can't be imported", run.EndedWith(ExitCode.Failed).Error);
+    }
+
     [Theory]
     [InlineData("007", "7")]
     [InlineData("0f8fad5b-d9cb-469f-a165-70867728950e", "0F8FAD5BD9CB469FA16570867728950E")]
