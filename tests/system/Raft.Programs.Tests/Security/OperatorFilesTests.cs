@@ -20,10 +20,9 @@ public sealed class OperatorFilesTests : IDisposable
 
     [Theory]
     [InlineData("with its intermediate")]
-    [InlineData("key first, leaf last")]
+    [InlineData("key first")]
     [InlineData("intermediate in ca.pem")]
     [InlineData("cert-manager")]
-    [InlineData("DER")]
     [InlineData("UTF-16 with CRLF")]
     public void An_ordinary_form_works(string form)
     {
@@ -40,6 +39,8 @@ public sealed class OperatorFilesTests : IDisposable
     [InlineData("no key", "has no private key")]
     [InlineData("another key", "does not belong to")]
     [InlineData("encrypted key", "encrypted")]
+    [InlineData("leaf last", "Put the CAs last")]
+    [InlineData("DER", "openssl x509 -inform DER")]
     [InlineData("PKCS #12", "is not PEM")]
     public void Any_other_form_is_refused_with_its_cause(string form, string cause)
     {
@@ -143,7 +144,8 @@ public sealed class OperatorFilesTests : IDisposable
         File.WriteAllText(own, leaf + intermediate + key);
         switch (form)
         {
-            case "key first, leaf last": File.WriteAllText(own, key + intermediate + leaf); break;
+            case "key first": File.WriteAllText(own, key + leaf + intermediate); break;
+            case "leaf last": File.WriteAllText(own, intermediate + leaf + key); break;
             case "intermediate in ca.pem":
                 File.WriteAllText(bundle, intermediate + root);
                 File.WriteAllText(own, leaf + key);
