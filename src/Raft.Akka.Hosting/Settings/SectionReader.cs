@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Configuration;
-using Raft.Actors.Hosting;
 
 namespace Raft.Hosting.Settings;
 
@@ -23,18 +22,20 @@ internal sealed class SectionReader
     {
         (_path, _sources) = (path, [.. (configuration as IConfigurationRoot)?.Providers ?? []]);
         var all = configuration.GetSection(path).AsEnumerable(makePathsRelative: true).Where(one => one.Value is not null)
-            .ToLookup(one => string.IsNullOrWhiteSpace(TypedText.Clean(one.Value!)));
+            .ToLookup(one => string.IsNullOrWhiteSpace(one.Value));
         _given = all[false].ToLookup(one => Normal(ListOf(one.Key)), one => (one.Key, one.Value!.Trim()));
         _empty = [.. all[true].Select(one => Normal(one.Key))];
     }
 
-    /// <summary>What works, but not as it was probably meant; as sentences.</summary>
-    public List<string> Warnings { get; } = [];
-
     /// <summary>Returns a value; null if it is missing or empty, as an unset variable of a compose file is.</summary>
     /// <param name="key">The key, such as <c>Api:Token</c>. Case, dashes and underscores don't count.</param>
-    /// <exception cref="RaftConfigurationException">It has several.</exception>
-    public string? Text(string key) => Verbatim(key) is { } text ? TypedText.Clean(text) : null;
+    /// <exception cref="RaftConfigurationException">It has several, or is in quotes.</exception>
+    public string? Text(string key) => ValuesOf(key) switch
+    {
+        [] => null,
+        [var only] => Unquoted(key, only.Value),
+        var all => throw Wrong(key, $"has {all.Length} values: {string.Join(" and ", all.Select(one => one.Key))}. Keep one."),
+    };
 
     /// <summary>Whether a key is there, but without a value.</summary>
     public bool IsEmpty(string key) => _empty.Contains(Normal(key)) && !_given.Contains(Normal(key));
@@ -48,11 +49,9 @@ internal sealed class SectionReader
     {
         try
         {
-            if (Verbatim(key) is not { } text) return null;
-            var typed = TypedPath.Parse(text, root);
-            if (typed.Warning is { } warning) Warnings.Add($"{_path}:{key} {warning}");
-            if (Path.IsPathFullyQualified(typed.Path)) _absolute.Add(key);
-            return Path.GetFullPath(typed.Path, root);
+            if (Text(key) is not { } text) return null;
+            if (Path.IsPathFullyQualified(text)) _absolute.Add(key);
+            return Path.GetFullPath(TypedText.PlainPath(text), root);
         }
         catch (FormatException e)
         {
@@ -71,7 +70,7 @@ internal sealed class SectionReader
         var counted = forms.MaxBy(form => (form.Max(one => SourceOf(one.Key)), form.Key))?.ToArray() ?? [];
         const StringSplitOptions Parts = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         var ordered = counted.OrderBy(one => one.Key, ConfigurationKeyComparer.Instance);
-        return [.. ordered.SelectMany(one => TypedText.Clean(one.Value).Split(',', Parts)).Select(TypedText.Clean)];
+        return [.. ordered.SelectMany(one => Unquoted(key, one.Value).Split(',', Parts)).Select(one => Unquoted(key, one))];
     }
 
     /// <summary>Returns a parsed value; null if there is none.</summary>
@@ -113,12 +112,7 @@ internal sealed class SectionReader
 
     private int SourceOf(string key) => _sources.FindLastIndex(source => source.TryGet($"{_path}:{key}", out _));
 
-    private string? Verbatim(string key) => ValuesOf(key) switch
-    {
-        [] => null,
-        [var only] => only.Value,
-        var all => throw Wrong(key, $"has {all.Length} values: {string.Join(" and ", all.Select(one => one.Key))}. Keep one."),
-    };
+    private string Unquoted(string key, string text) => TypedText.IsQuoted(text) ? throw Wrong(key, TypedText.InQuotes) : text;
 
     private (string Key, string Value)[] ValuesOf(string key)
     {

@@ -49,11 +49,10 @@ internal sealed class ServiceSettings
         if (isComplete) Check(read);
         if (isComplete && !IsClient) Backup.Check(Data);
         if (isComplete) RequireUnserved(read, Path.Combine(root, "wwwroot"));
-        Warnings = read.Warnings;
     }
 
-    /// <inheritdoc cref="SectionReader.Warnings"/>
-    public IReadOnlyList<string> Warnings { get; }
+    /// <summary>What works, but not as it was probably meant; as sentences.</summary>
+    public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     /// <summary>The port that a sole node takes if it is free; 0 for any.</summary>
     public int PreferredPort { get; private set; } = DefaultPort;
@@ -112,8 +111,7 @@ internal sealed class ServiceSettings
     {
         var read = new SectionReader(configuration, Section);
         if (isComplete) StraySettings.RequireNoBackupKey(configuration);
-        read.Warnings.AddRange(StraySettings.Warnings(configuration));
-        return new(read, root, isComplete);
+        return new(read, root, isComplete) { Warnings = [.. StraySettings.Warnings(configuration)] };
     }
 
     /// <summary>Returns the settings of a sole node in a folder, whatever the configuration says about the cluster.</summary>

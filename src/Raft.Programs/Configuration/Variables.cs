@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
-using Raft.Actors.Hosting;
 
 namespace Raft.Programs.Configuration;
 
@@ -15,9 +14,13 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
     /// <summary>Whether values are taken as they are, because a library reads the same variables by itself.</summary>
     public bool AreVerbatim { get; init; }
 
-    /// <summary>Returns the <see cref="TypedText.Clean"/> value of a variable; null if it is not set or empty.</summary>
-    public string? this[string variable] =>
-        AreVerbatim ? Verbatim(variable) : TypedText.Clean(read(variable) ?? "") is { Length: > 0 } value ? value : null;
+    /// <summary>Returns the value of a variable without the white space around it; null if it is not set or empty.</summary>
+    /// <exception cref="BadVariableException">It is in quotes.</exception>
+    public string? this[string variable] => (AreVerbatim ? read(variable) : read(variable)?.Trim()) switch
+    {
+        null or "" => null,
+        var value => TypedText.IsQuoted(value) ? throw new BadVariableException($"{variable} {TypedText.InQuotes}") : value,
+    };
 
     /// <summary>Returns the value of a variable as it is; null if it is not set or empty.</summary>
     public string? Verbatim(string variable) => read(variable) is { Length: > 0 } value ? value : null;
@@ -27,13 +30,7 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
 
     /// <summary>Reads the path of a file or a folder; null if it is not set.</summary>
     /// <exception cref="BadVariableException">A shell should have expanded it.</exception>
-    public string? Path(string variable)
-    {
-        if (Verbatim(variable) is not { } text || (this[variable] is null && !Directory.Exists(text))) return null;
-        var typed = Parse(variable, text, path => TypedPath.Parse(path));
-        if (typed.Warning is { } warning) Warn($"{variable} {warning}");
-        return typed.Path;
-    }
+    public string? Path(string variable) => Verbatim(variable) is { } text ? Parse(variable, text, TypedText.PlainPath) : null;
 
     /// <summary>Reads a text for people, to which quotes belong; null if it is not set.</summary>
     /// <exception cref="BadVariableException">The value does not parse.</exception>
@@ -85,8 +82,7 @@ internal sealed partial class Variables(Func<string, string?> read, Action<strin
         };
 
     /// <summary>Whether the format of the log is JSON instead of text.</summary>
-    public static bool IsJson(string? format) =>
-        string.Equals(TypedText.Clean(format ?? ""), "json", StringComparison.OrdinalIgnoreCase);
+    public static bool IsJson(string? format) => string.Equals(format?.Trim(), "json", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads a variable that is 1 or 0; null if it is not set.</summary>
     /// <exception cref="BadVariableException">It is neither.</exception>

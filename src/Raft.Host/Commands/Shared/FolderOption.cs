@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Raft.Actors.Hosting;
+using Raft.Actors.Configuration;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands.Shared;
@@ -23,7 +23,7 @@ internal sealed class FolderOption : Option<string>
     {
         try
         {
-            return TypedPath.Parse(text).Path;
+            return TypedText.PlainPath(text);
         }
         catch (FormatException e)
         {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Hosting;
 
-/// <summary>A variable as people type it, or as a file of variables passes it on, means what its clean form means.</summary>
+/// <summary>A variable as people type it, or as a file of variables passes it on, works or is refused with the cause.</summary>
 public sealed class TypedVariablesTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -21,45 +21,42 @@ public sealed class TypedVariablesTests : IDisposable
     [InlineData("/srv/n1\r")]
     [InlineData(" /srv/n1 ")]
     [InlineData("\"/srv/n1\"\r")]
-    public void Quotes_and_white_space_are_not_part_of_a_folder(string typed) =>
-        Assert.Equal("/srv/n1", Read(("RAFT_DATA", typed)).DataFolder);
-
-    [Fact]
-    public void A_tilde_is_the_home_folder() =>
-        Assert.Equal(
-            Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "n1"),
-            Read(("RAFT_DATA", "~/n1")).DataFolder);
-
-    [Theory]
+    [InlineData("~/n1")]
+    [InlineData("~raft/n1")]
     [InlineData("$HOME/n1")]
     [InlineData("/srv/${NODE}")]
     [InlineData("%APPDATA%\\n1")]
-    [InlineData("~raft/n1")]
-    public void A_folder_that_a_shell_should_have_expanded_is_refused(string typed) =>
-        Assert.Contains(
-            "nothing has expanded",
-            Assert.Throws<BadVariableException>(() => Read(("RAFT_DATA", typed))).Message,
-            StringComparison.Ordinal);
+    [InlineData("/srv/n1 # the first")]
+    public void A_folder_that_was_written_for_a_shell_is_refused(string typed) =>
+        Assert.Matches("^RAFT_DATA: .* Write the whole path", RefusalOf("RAFT_DATA", typed));
 
     [Theory]
-    [InlineData("n1\r")]
-    [InlineData("n1 ")]
-    [InlineData("$NODE")]
-    public void A_folder_with_such_a_name_stays_in_use_if_it_has_data(string name)
-    {
-        var literal = Directory.CreateDirectory(_folder.File(name)).FullName;
-        File.WriteAllText(Path.Combine(literal, "node-id"), "n1\n");
-
-        Assert.Equal(literal, Read(("RAFT_DATA", literal)).DataFolder);
-        Assert.Contains("exists under this very name", Assert.Single(_warnings), StringComparison.Ordinal);
-    }
+    [InlineData("/srv/Zoë's files (copy 2)/n1")]
+    [InlineData("/srv/disk #2/~old/a$b")]
+    [InlineData("C:\\PROGRA~1\\raft")]
+    public void Any_other_folder_is_taken_as_it_is(string typed) => Assert.Equal(typed, Read(("RAFT_DATA", typed)).DataFolder);
 
     [Fact]
-    public void Other_variables_lose_their_quotes_and_line_ends_too()
+    public void A_folder_with_such_a_name_is_not_passed_over_for_an_empty_one()
+    {
+        var literal = Directory.CreateDirectory(_folder.File("n1\r")).FullName;
+        File.WriteAllText(Path.Combine(literal, "node-id"), "n1\n");
+
+        Assert.Contains("move them there first", RefusalOf("RAFT_DATA", literal), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("RAFT_NODE_ID", "'n1'\r")]
+    [InlineData("RAFT_MEMBERS", "\"n1=127.0.0.1:1\"")]
+    [InlineData("RAFT_BACKUP_KEY", "\"the-secret-key-of-all-the-backups\"")]
+    public void A_value_in_quotes_is_refused_and_not_shown(string variable, string typed) =>
+        Assert.Equal($"{variable} is in quotes, which would be part of its value. Remove them.", RefusalOf(variable, typed));
+
+    [Fact]
+    public void Other_variables_may_have_white_space_around_them_and_any_case()
     {
         var options = Read(
-            ("RAFT_NODE_ID", "'n1'\r"),
-            ("RAFT_MEMBERS", "\"n1=127.0.0.1:1\""),
+            ("RAFT_NODE_ID", " n1\r"),
             ("RAFT_JOIN", "on\r"),
             ("RAFT_JOURNAL", "SQLite"),
             ("RAFT_LOG_FORMAT", "TEXT"),
@@ -115,6 +112,9 @@ public sealed class TypedVariablesTests : IDisposable
         Assert.Null(options.NodeId);
         Assert.Contains("Ignoring raft.node-id = n2", Assert.Single(_warnings), StringComparison.Ordinal);
     }
+
+    private string RefusalOf(string variable, string value) =>
+        Assert.Throws<BadVariableException>(() => Read((variable, value))).Message;
 
     private NodeOptions Read(params (string Name, string Value)[] variables)
     {

@@ -32,6 +32,11 @@ public sealed class SettingsTests
     [InlineData("Api:Hosts=shop.example.com/raft", "Raft:Api:Hosts has 'shop.example.com/raft'; use host names")]
     [InlineData("Api:Token=${OPERATOR_TOKEN_FROM_THE_VAULT}", "Raft:Api:Token is a placeholder that nothing has replaced.")]
     [InlineData("Data=store\t#checked", "Raft:Data is wrong: ")]
+    [InlineData("Data=~/shop", "Raft:Data is wrong: '~/shop' has quotes, ~, a variable")]
+    [InlineData("Data=\"/var/lib/shop\"", "Raft:Data is in quotes")]
+    [InlineData("Backup:Key='the-secret-key-of-all-the-backups'", "Raft:Backup:Key is in quotes")]
+    [InlineData("Members=\"n1=localhost:1,n2=localhost:2\"", "Raft:Members is in quotes")]
+    [InlineData("Members='n1=localhost:1','n2=localhost:2'", "Raft:Members is in quotes")]
     [InlineData("Name=my.shop", "Raft:Name is 'my.shop'; use 1 to 64 letters, digits and dashes.")]
     [InlineData("Backup:To=data/backups", "Raft:Backup:To is inside the data folder")]
     [InlineData("Backup:To= Backup:RestoreIfEmpty=true", "Raft:Backup:RestoreIfEmpty needs Raft:Backup:To")]
@@ -73,12 +78,6 @@ public sealed class SettingsTests
 
         Assert.Equal(2, ServiceSettings.Read(configuration, "/app").Members.Count);
     }
-
-    [Theory]
-    [InlineData("Data=\"/var/lib/shop\"")]
-    [InlineData("Data='/var/lib/shop'")]
-    public void Quotes_are_not_part_of_a_path(string settings) =>
-        Assert.Equal(Path.GetFullPath("/var/lib/shop"), Read(settings).Data);
 
     [Theory]
     [InlineData("false")]
