@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace Raft.Actors.RocksDb;
 
 /// <summary>
-/// The part of RocksDB's C interface that the store uses. The package's own binding emits code for all functions at its first
-/// use, and looks for the library in the working directory, which in the image is the data volume.
+/// The part of RocksDB's C interface that the store uses. The package's own binding prefers a library in the working
+/// directory, which in the image is the data volume. It also emits code at each start, for 0.3 s of processor time and 40 MB.
 /// </summary>
 internal static unsafe partial class Native
 {

@@ -4,8 +4,8 @@ using Raft.Actors.Configuration;
 namespace Raft.Hosting.Settings;
 
 /// <summary>
-/// Reads a section of the configuration, and remembers which keys were asked for. The binder of .NET would ignore a misspelled
-/// key, and a node with a default in its place may begin a cluster of its own.
+/// Reads a section of the configuration, and remembers which keys were asked for. The binder of .NET reads a duration of 30
+/// as 30 days, and refuses documented forms: durations with a unit, lists with commas, and flags such as 1 and on.
 /// </summary>
 internal sealed class SectionReader
 {
