@@ -1,22 +1,12 @@
-using System.Diagnostics;
-using System.Globalization;
-using System.IO.Pipes;
-using System.Text;
+using System.Diagnostics.Tracing;
+using Microsoft.Diagnostics.NETCore.Client;
 
 namespace Raft.Actors.Stacks;
 
-/// <summary>
-/// An EventPipe session of the sample profiler, over the diagnostic port of this very process (the IPC protocol of
-/// dotnet/diagnostics). Microsoft's client does the same, but the reader that goes with it is larger than this library.
-/// </summary>
+/// <summary>An EventPipe session of the sample profiler, over the diagnostic port of this very process.</summary>
 internal static class SampleSession
 {
-    private const int HeaderBytes = 20;
     private const int MaxTraceBytes = 256 << 20;
-    private const int NetTraceFormat = 1;
-    private const byte EventPipeCommands = 2;
-    private const byte StopTracing = 1;
-    private const byte CollectTracing4 = 5;
 
     /// <summary>
     /// The runtime keeps the whole list of methods here before it sends any, and drops what does not fit; their frames have no
@@ -27,16 +17,19 @@ internal static class SampleSession
     /// <summary>At its end the session lists the methods that have code, compiled at run time or ahead of it.</summary>
     private const long MethodsAtEnd = 0x10 | 0x20 | 0x100;
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>Records until the first samples have arrived, which takes about 100 ms.</summary>
     /// <returns>The trace, at its start.</returns>
-    /// <exception cref="IOException">The runtime has no port, or refuses.</exception>
+    /// <exception cref="IOException">The runtime has no port.</exception>
+    /// <exception cref="DiagnosticsClientException">It refuses.</exception>
     public static async Task<MemoryStream> RecordAsync(CancellationToken cancellationToken)
     {
+        var profiler = new EventPipeProvider(SampleTrace.Profiler, EventLevel.Informational, keywords: 0);
+        var wanted = new EventPipeSessionConfiguration([profiler], BufferMegabytes, MethodsAtEnd, requestStackwalk: true);
+        var client = await ClientAsync(cancellationToken).ConfigureAwait(false);
+
         // If this fails, the runtime ends the session with its connection.
-        using var events = await SendAsync(CollectTracing4, StartRequest(), cancellationToken).ConfigureAwait(false);
-        var session = await ReadAnswerAsync(events, cancellationToken).ConfigureAwait(false);
+        using var session = await client.StartEventPipeSessionAsync(wanted, cancellationToken).ConfigureAwait(false);
+        var events = session.EventStream;
         var trace = new MemoryStream();
         var buffer = new byte[1 << 16];
         while (trace.GetBuffer().AsSpan().IndexOf("EventBlock"u8) < 0)
@@ -46,9 +39,9 @@ internal static class SampleSession
         }
 
         // The runtime answers this only after it has written the rest of the trace.
-        using var stop = await SendAsync(StopTracing, session, cancellationToken).ConfigureAwait(false);
+        var stop = session.StopAsync(cancellationToken);
         for (var isOpen = true; isOpen;) isOpen = await CopyAsync(events, buffer, trace, cancellationToken).ConfigureAwait(false);
-        await ReadAnswerAsync(stop, cancellationToken).ConfigureAwait(false);
+        await stop.ConfigureAwait(false);
         trace.Position = 0;
         return trace;
     }
@@ -61,78 +54,19 @@ internal static class SampleSession
         return count > 0;
     }
 
-    private static byte[] StartRequest()
+    /// <summary>
+    /// Given a process id, the client takes the newest port with that id. Containers that share a temporary folder have equal
+    /// ids, so there the port is named with the start time: the 22nd field of proc_pid_stat(5), whose second may have spaces.
+    /// </summary>
+    private static async Task<DiagnosticsClient> ClientAsync(CancellationToken cancellationToken)
     {
-        const string Provider = $"{SampleTrace.Profiler}\0";
-        const int Providers = 1, Informational = 4, ArgumentsLength = 0;
-        const long Keywords = 0;
-        const bool WithStacks = true;
-        using var request = new MemoryStream();
-        using var writer = new BinaryWriter(request);
-        writer.Write(BufferMegabytes);
-        writer.Write(NetTraceFormat);
-        writer.Write(MethodsAtEnd);
-        writer.Write(WithStacks);
-        writer.Write(Providers);
-        writer.Write(Keywords);
-        writer.Write(Informational);
-        writer.Write(Provider.Length);
-        writer.Write(Encoding.Unicode.GetBytes(Provider));
-        writer.Write(ArgumentsLength);
-        return request.ToArray();
-    }
-
-    /// <summary>Each command has a connection of its own.</summary>
-    private static async Task<Stream> SendAsync(byte command, byte[] payload, CancellationToken cancellationToken)
-    {
-        byte[] message =
-            [.. "DOTNET_IPC_V1\0"u8, (byte)(HeaderBytes + payload.Length), 0, EventPipeCommands, command, 0, 0, .. payload];
-        var port = new NamedPipeClientStream(".", PortName(), PipeDirection.InOut, PipeOptions.Asynchronous);
-        try
-        {
-            await port.ConnectAsync(ConnectTimeout, cancellationToken).ConfigureAwait(false);
-            await port.WriteAsync(message, cancellationToken).ConfigureAwait(false);
-            return port;
-        }
-        catch
-        {
-            await port.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
-
-    /// <returns>The id of the session.</returns>
-    private static async Task<byte[]> ReadAnswerAsync(Stream port, CancellationToken cancellationToken)
-    {
-        const int Outcome = 17;
-        var (header, session) = (new byte[HeaderBytes], new byte[sizeof(long)]);
-        await port.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
-        if (header[Outcome] != 0) throw new IOException("The runtime refuses the session.");
-        await port.ReadExactlyAsync(session, cancellationToken).ConfigureAwait(false);
-        return session;
-    }
-
-    /// <summary>Containers that share a temporary folder have equal process ids, so the name includes the start time.</summary>
-    private static string PortName()
-    {
-        var name = string.Create(CultureInfo.InvariantCulture, $"dotnet-diagnostic-{Environment.ProcessId}");
-        if (OperatingSystem.IsWindows()) return name;
-        var path = Path.Combine(Path.GetTempPath(), $"{name}-{StartTime()}-socket");
-        return File.Exists(path)
-            ? path
-            : throw new IOException("The process has no diagnostic port, which needs a temporary folder that it may write.");
-    }
-
-    private static string StartTime()
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            // The 22nd field of proc_pid_stat(5). The second one is a name in parentheses, which may have spaces.
-            var status = File.ReadAllText("/proc/self/stat");
-            return status[(status.LastIndexOf(')') + 2)..].Split(' ')[22 - 3];
-        }
-
-        using var self = Process.GetCurrentProcess();
-        return new DateTimeOffset(self.StartTime).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        if (!OperatingSystem.IsLinux()) return new DiagnosticsClient(Environment.ProcessId);
+        var status = await File.ReadAllTextAsync("/proc/self/stat", cancellationToken).ConfigureAwait(false);
+        var started = status[(status.LastIndexOf(')') + 2)..].Split(' ')[22 - 3];
+        var port = Path.Combine(Path.GetTempPath(), $"dotnet-diagnostic-{Environment.ProcessId}-{started}-socket");
+        if (!File.Exists(port))
+            throw new IOException("The process has no diagnostic port, which needs a temporary folder that it may write.");
+        var connector = DiagnosticsClientConnector.FromDiagnosticPort($"{port},connect", cancellationToken);
+        return (await connector.ConfigureAwait(false)).Instance;
     }
 }

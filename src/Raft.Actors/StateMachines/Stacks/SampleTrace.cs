@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Raft.Actors.Stacks;
 
-/// <summary>The stacks in a trace of <see cref="SampleSession"/>, which has version 4 of the NetTrace format.</summary>
+/// <summary>
+/// The stacks in a trace of <see cref="SampleSession"/>, which has version 4 of the NetTrace format. Microsoft's reader,
+/// TraceEvent, would add 3.5 MB of assemblies and 10 MB of libraries for Windows to every service.
+/// </summary>
 internal sealed class SampleTrace
 {
     public const string Profiler = "Microsoft-DotNETCore-SampleProfiler";

@@ -2,7 +2,7 @@ namespace Raft.Actors.Stacks;
 
 /// <summary>
 /// Takes the stacks of other threads of this process with the runtime's sample profiler, as <c>dotnet-stack</c> does. It stops
-/// the threads only as briefly as a garbage collection does, and needs no debugger, dump or package.
+/// the threads only as briefly as a garbage collection does, and needs no debugger or dump.
 /// </summary>
 internal static class ThreadStacks
 {
