@@ -1,3 +1,5 @@
+using Fastenshtein;
+
 namespace Raft.Actors.Configuration;
 
 /// <summary>Compares words, to say what a misspelled one may mean.</summary>
@@ -12,22 +14,6 @@ internal static class Spelling
             ? "is no longer a setting, because keys last for 24 hours; remove it."
             : $"is not a setting. {guess}";
 
-    /// <summary>Returns the number of characters to add, remove or replace (Levenshtein distance).</summary>
-    public static int Distance(string one, string other)
-    {
-        var row = Enumerable.Range(0, other.Length + 1).ToArray();
-        for (var i = 1; i <= one.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= other.Length; j++)
-            {
-                var replaced = diagonal + (one[i - 1] == other[j - 1] ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(replaced, 1 + Math.Min(row[j], row[j - 1]));
-            }
-        }
-
-        return row[^1];
-    }
+    /// <summary>Returns the number of characters to add, remove or replace.</summary>
+    public static int Distance(string one, string other) => Levenshtein.Distance(one, other);
 }
