@@ -49,8 +49,6 @@ internal sealed class DiagnosticsActor : ReceiveActor
         Receive<GetDiagnostics>(_ => Diagnostics().PipeTo(Sender));
     }
 
-    public static string NameOf(GroupId group) => $"raft-{group}-diagnostics";
-
     private Task<NodeDiagnostics> Diagnostics()
     {
         if (_last is { IsCompleted: false }) return _last;

@@ -205,7 +205,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         seen with { LastHeard = _heard.TryGetValue(seen.Node.NodeId, out var at) ? Now - at : null };
 
     private IActorRef DiagnosticsActorOf(RaftMember member) =>
-        system.Provider.ResolveActorRef(ProcessPath.Of(system, Groups.DiagnosticsActor.NameOf(DiagnosedBy ?? group), member));
+        system.Provider.ResolveActorRef(ProcessPath.Of(system, ProcessPath.DiagnosticsName(DiagnosedBy ?? group), member));
 
     /// <summary>
     /// Keeps remote references, because the paths of many groups overflow the cache of Akka.Remote. This process's own address

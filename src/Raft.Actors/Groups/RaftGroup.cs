@@ -379,7 +379,7 @@ public sealed class RaftGroup : IRaftGroup
     private void StartHelpers(PeerLinks links, IDiskProbe? disk)
     {
         var diagnostics = ActorProps.Create(() => new DiagnosticsActor(Settings, _nodes, links, disk));
-        _diagnostics = _system.ActorOf(diagnostics, DiagnosticsActor.NameOf(Settings.Group));
+        _diagnostics = _system.ActorOf(diagnostics, ProcessPath.DiagnosticsName(Settings.Group));
         if (PubSub.MediatorOf(_system) is var mediator && mediator.IsNobody()) return;
         var publisher = ActorProps.Create(
             () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry!.Meter));

@@ -105,7 +105,7 @@ internal sealed class RpcAdmission(
             rpc.Cluster != state.Cluster ? $"it belongs to cluster {rpc.Cluster}, but this is cluster {state.Cluster}"
             : rpc.From == node.Id ? $"its sender calls itself {node.Id}, as this node does"
             : isStranger ? $"{rpc.From} is not a member of this group"
-            : RpcGuard.Problem(rpc, state.Term);
+            : node.Peers.Releases?.Problem(rpc) ?? RpcGuard.Problem(rpc, state.Term);
         if (problem is null) return true;
 
         var reason = $"{rpc.GetType().Name} from {rpc.From} was refused by {node.Id}: {problem}.";

@@ -38,6 +38,8 @@ internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, Nod
 
     public PeerProofs Proofs { get; } = PeerProofs.Of(system);
 
+    public PeerReleases Releases => links.Releases;
+
     public string AddressOf(NodeId node) => directory.Find(node)?.Address ?? "";
 
     public string OwnAddress { get; } = system.Provider.DefaultAddress is { Host: { } host, Port: { } port }

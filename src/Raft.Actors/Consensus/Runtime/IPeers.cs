@@ -38,6 +38,9 @@ internal interface IPeers
     /// <summary>Which process is which node.</summary>
     PeerProofs Proofs { get; }
 
+    /// <summary>The nodes whose release is refused; null if all run this program.</summary>
+    PeerReleases? Releases => null;
+
     /// <summary>The address of a node as <c>host:port</c>; empty if it is unknown.</summary>
     string AddressOf(NodeId node);
 

@@ -10,4 +10,7 @@ internal sealed record LinkProbe(NodeId From, bool HearsNothing)
 {
     /// <summary>Whether the sender reads <see cref="RpcBatch.ClientMessages"/>.</summary>
     public bool TakesClientMessages { get; init; }
+
+    /// <summary>The sender's release, such as 6 for 0.6; 0 up to 0.5.</summary>
+    public int Release { get; init; }
 }

@@ -161,11 +161,16 @@ internal static partial class RaftCodec
         new(p.UnixMilliseconds) { Heard = Map(p.Heard, FromProto) };
 
 
-    private static LinkProbeMessage ToProto(LinkProbe m) =>
-        new() { From = m.From.Value, HearsNothing = m.HearsNothing, TakesClientMessages = m.TakesClientMessages };
+    private static LinkProbeMessage ToProto(LinkProbe m) => new()
+    {
+        From = m.From.Value,
+        HearsNothing = m.HearsNothing,
+        TakesClientMessages = m.TakesClientMessages,
+        Release = m.Release,
+    };
 
     private static LinkProbe FromProto(LinkProbeMessage p) =>
-        new(new NodeId(p.From), p.HearsNothing) { TakesClientMessages = p.TakesClientMessages };
+        new(new NodeId(p.From), p.HearsNothing) { TakesClientMessages = p.TakesClientMessages, Release = p.Release };
 
     private static ProcessSignalMessage ToProto(ProcessSignal m) => new() { From = m.From.Value, Epoch = m.Epoch };
 

@@ -33,6 +33,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
         _links = links;
         _peers = links.Peers;
         Receive<LinkProbe>(OnProbe);
+        Receive<NodeDiagnostics>(OnDiagnostics);
         Receive<LookNow>(_ => LookAtAll());
         Receive<RpcBatch>(batch => _links.Deliver(batch, Sender.Path.Address));
         Receive<BatchDue>(due => Send(due.Batcher));
@@ -60,10 +61,19 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
 
     private void OnProbe(LinkProbe probe)
     {
-        if (!_links.IsKnown(probe.From) || !PeerProofs.Of(Context.System).Is(Sender.Path.Address, probe.From)) return;
+        if (!IsFrom(probe.From)) return;
         _peers.Heard(probe.From);
         _told[probe.From] = probe;
+        if (_links.Releases.OnProbe(probe) && _links.Known.Where(member => member.Id == probe.From).ToArray() is [var peer])
+            _links.DiagnosticsOf(_settings.Group, peer).Tell(GetDiagnostics.Instance);
     }
+
+    private void OnDiagnostics(NodeDiagnostics diagnostics)
+    {
+        if (IsFrom(diagnostics.NodeId)) _links.Releases.OnDiagnostics(diagnostics);
+    }
+
+    private bool IsFrom(NodeId node) => _links.IsKnown(node) && PeerProofs.Of(Context.System).Is(Sender.Path.Address, node);
 
     private void LookAtAll()
     {
@@ -101,7 +111,8 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
         _links.To(member).Groups = _links.Groups;
         if (probe is not null) _links.To(member).OnProbe(probe);
         _links.To(member).Check(isProbed: hearsNothing is not null);
-        _links.MonitorOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard) { TakesClientMessages = true });
+        _links.MonitorOf(member).Tell(
+            new LinkProbe(_settings.NodeId, !isHeard) { TakesClientMessages = true, Release = PeerReleases.Own });
     }
 
     private void Renew(NodeId peer, Link link, string why, int rest)

@@ -40,6 +40,8 @@ internal sealed class SharedLinks : IExtension
     /// <summary>The state of the connections.</summary>
     public PeerLinks Peers { get; } = new();
 
+    public PeerReleases Releases { get; } = new();
+
     /// <summary>The ways between clients and nodes.</summary>
     public ClientLinks Clients { get; }
 
@@ -93,6 +95,9 @@ internal sealed class SharedLinks : IExtension
 
     /// <summary>Returns the link monitor of a node's process.</summary>
     public IActorRef MonitorOf(RaftMember member) => Resolve(MonitorName, member);
+
+    /// <summary>Returns the diagnostics actor of a group in a node's process.</summary>
+    public IActorRef DiagnosticsOf(GroupId group, RaftMember member) => Resolve(ProcessPath.DiagnosticsName(group), member);
 
     /// <summary>Sets the processes that get this one's signals.</summary>
     public void SignalTo(IEnumerable<RaftMember> others) =>

@@ -23,6 +23,8 @@ internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes, 
 
     public PeerProofs Proofs => proofs;
 
+    public PeerReleases? Releases { get; init; }
+
     public string AddressOf(NodeId node) => $"{node}:1";
 
     public string OwnAddress => "127.0.0.1:1";

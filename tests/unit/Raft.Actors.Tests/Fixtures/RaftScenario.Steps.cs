@@ -110,7 +110,7 @@ public abstract partial class RaftScenario
         ClusterRecovery? recovery = null)
     {
         var checkedSettings = Settings(members, settings, loss, recovery);
-        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys));
+        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys)) { Releases = Releases };
         Signals = peers.Signals;
         random ??= new FixedRandom(MiddleDraw);
         var changes = new ChangeLog(checkedSettings.WatchBufferBytes);
@@ -119,6 +119,9 @@ public abstract partial class RaftScenario
             current => Props.Create(() => new RaftNode(
                 current, peers, NewMachine, changes, random, _telemetry, new SharedByNodes(), null))));
     }
+
+    /// <summary>What the node knows of the releases of its peers; null if they run this one.</summary>
+    private protected virtual PeerReleases? Releases => null;
 
     /// <summary>Time passes, and each due timer fires once.</summary>
     private protected void Advance(TimeSpan time)

@@ -38,7 +38,7 @@ public sealed class DiagnosticsActorTests : IAsyncLifetime
             var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, new OwnCluster());
             system.ActorOf(
                 Props.Create(() => new DiagnosticsActor(settings, nodes, new PeerLinks(), i == 0 ? _disk : null)),
-                DiagnosticsActor.NameOf(settings.Group));
+                ProcessPath.DiagnosticsName(settings.Group));
         }
 
         _nodes = Known(members[..2]);

@@ -6,6 +6,10 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts a probe that names its release before the earlier samples.</summary>
+    private static object[] WithRelease(IReadOnlyList<object> earlier) =>
+        [earlier.OfType<LinkProbe>().First() with { Release = 6 }, .. earlier];
+
     /// <summary>What the owners and the lifetime of idempotency keys add, before the earlier samples.</summary>
     private static object[] WithKeyLifetime(IReadOnlyList<object> earlier)
     {

@@ -70,7 +70,7 @@ internal static partial class Samples
         Cluster = Cluster,
     };
 
-    public static IReadOnlyList<object> All { get; } = WithDispute(WithKeyLifetime(WithLending(WithStores(
+    public static IReadOnlyList<object> All { get; } = WithRelease(WithDispute(WithKeyLifetime(WithLending(WithStores(
         WithVersions(WithMoves(WithClientMessages(WithRecoveryNumbers(
     [
         new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true, IsAbandoned = true },
@@ -119,7 +119,7 @@ internal static partial class Samples
         new GetProcessReport(),
         new ProcessReported(Bytes("{}")),
         new RecoverSystemGroup(new ClusterId("c"), IndexFloor: 7, TermFloor: 8),
-    ]))))))));
+    ])))))))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 

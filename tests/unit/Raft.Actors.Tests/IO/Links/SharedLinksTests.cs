@@ -158,6 +158,25 @@ public sealed class SharedLinksTests : IDisposable
         Assert.Equal(delivered, orders.Received.Count);
     }
 
+    [Fact]
+    public async Task A_process_whose_probe_names_no_release_is_asked_for_its_protocol()
+    {
+        using var old = ActorSystem.Create("raft", _system.Settings.Config);
+        var diagnostics = old.ActorOf(Props.Create(() => new OldDiagnostics()), "raft-orders-diagnostics");
+        var links = SharedLinks.Of(_system);
+        links.Start(Settings(Orders));
+        var member = new RaftMember(N2.Id, N2.Host, AddressOf(old).Port!.Value);
+        links.Add(Orders, new RecordingRef("raft-orders"), new NodeDirectory([member]));
+
+        old.ActorSelection($"{AddressOf(_system)}/user/raft.links").Tell(new LinkProbe(N2.Id, HearsNothing: false), diagnostics);
+
+        var rpc = Heartbeat(1) with { Journal = new(1, 1) };
+        await Eventually.TrueAsync(() => links.Releases.Problem(rpc) is not null);
+        Assert.StartsWith("n2 runs release 0.4", links.Releases.Problem(rpc), StringComparison.Ordinal);
+    }
+
+    private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
+
     private RaftSettings Settings(GroupId group) => new(ConfigurationFactory.ParseString($$"""
         raft { node-id = n1, group = {{group}}, members = ["n1=127.0.0.1:4710", "{{N2}}"] }
         """).WithFallback(_system.Settings.Config));
@@ -167,4 +186,10 @@ public sealed class SharedLinksTests : IDisposable
 
     private static AppendEntries Heartbeat(long round) =>
         new(new ClusterId("c"), N2.Id, new Term(1), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, round);
+
+    private sealed class OldDiagnostics : ReceiveActor
+    {
+        public OldDiagnostics() => Receive<GetDiagnostics>(
+            _ => Sender.Tell(new NodeDiagnostics(N2.Id, [], [new NamedText("protocol", "46a4d977")], [], Disk: null)));
+    }
 }
