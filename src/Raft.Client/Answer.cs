@@ -14,10 +14,9 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 {
     public const string NoNode = "The response is not from a Raft node. Check Endpoints and ApiPrefix.";
 
-    public const string Unsupported = "The server offers no leases, transactions and locks at this path: it runs an earlier "
-        + "release, has another API prefix, or is a service without AllowChanges.";
+    public const string Unsupported = "The server offers no leases, transactions and locks at this path: it has another "
+        + "API prefix, or is a service without AllowChanges.";
 
-    private const string NoTimeToLive = "The server runs an earlier release, in which a put has no time to live. Upgrade it.";
     private const string ReadIndexHeader = "Raft-Index";
 
     public byte[] Body { get; private init; } = [];
@@ -76,17 +75,10 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 
         var problem = Parse(body, ApiJson.Default.Problem);
         if (negative is not null && problem?.Title == negative) return new Answer(status, null);
-        if (status == HttpStatusCode.BadRequest && LacksTimeToLive(problem?.Detail ?? ""))
-            return new Answer(HttpStatusCode.NotImplemented, NoTimeToLive) { IsUnsupported = true, IsRefusal = true };
         return status is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed && problem?.Title != StoreCall.NoSuchLease
             ? new Answer(HttpStatusCode.NotImplemented, Unsupported) { IsUnsupported = true, IsRefusal = true }
             : OfFailure(status, problem);
     }
-
-    /// <summary>Returns whether a refusal of a well-formed transaction is that of a release without <c>ttlMs</c>.</summary>
-    public static bool LacksTimeToLive(string detail) =>
-        detail.StartsWith("The transaction is invalid at ", StringComparison.Ordinal)
-        && detail.Contains("].ttlMs ", StringComparison.Ordinal);
 
     /// <summary>Returns null if the text is not such JSON.</summary>
     public static T? Parse<T>(string json, JsonTypeInfo<T> type)

@@ -114,7 +114,6 @@ public sealed class RaftKeyValueClient : IDisposable
     /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
     /// <param name="cancellationToken">Ends the wait. The write may still be applied.</param>
     /// <returns>The new revision; null if the condition failed.</returns>
-    /// <exception cref="RaftRequestException">Also while a member runs an earlier release; nothing is written then.</exception>
     public async Task<long?> PutWithTimeToLiveAsync(
         string key, ReadOnlyMemory<byte> value, TimeSpan timeToLive, long? ifRevision = null, Guid? idempotencyKey = null,
         CancellationToken cancellationToken = default)
@@ -214,7 +213,6 @@ public sealed class RaftKeyValueClient : IDisposable
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _nodes.Dispose();
 
-    /// <summary>A server of an earlier release would ignore the parameters of a PUT, and store the key for ever.</summary>
     private async Task<long?> WriteAsync(
         KeyOperation put, long? ifRevision, Guid? idempotencyKey, CancellationToken cancellationToken)
     {

@@ -80,7 +80,7 @@ internal sealed class StoreAttempts(ConnectionSettings settings, TimeProvider ti
         var pause = ++_failures % settings.Apis.Count != 0 ? TimeSpan.Zero : call.IsUrgent ? ShortPause : Pause;
         var left = settings.Timeout + call.Wait - time.GetElapsedTime(_start) - pause;
 
-        // In a rolling upgrade another node may have the route.
+        // Another process of a service may allow changes.
         var goesOn = outcome.IsUnsupported ? ++_unsupported < settings.Apis.Count : outcome.IsTransient;
         if (!goesOn || left <= TimeSpan.Zero) throw new RaftRequestException(node, outcome, _isOutcomeUnknown);
         Limit = new(Math.Min(left.Ticks, ((settings.Timeout * AttemptShare) + WaitLeft).Ticks));

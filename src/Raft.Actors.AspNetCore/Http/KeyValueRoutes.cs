@@ -119,7 +119,7 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         _ => throw RequestProblemException.BadRequest("Refused", "The store rejected the write. Nothing was changed."),
     };
 
-    public static ProblemDetails ConditionFailed(string key, long revision) => new()
+    private static ProblemDetails ConditionFailed(string key, long revision) => new()
     {
         Status = StatusCodes.Status412PreconditionFailed,
         Title = "Condition failed",

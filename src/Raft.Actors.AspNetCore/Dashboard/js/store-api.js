@@ -41,9 +41,7 @@ export async function putKey(key, options, { ttl, lease = null }) {
   const path = keyPath(key);
   if (lease !== null && !/^0*[1-9]\d{0,14}$/.test(lease)) throw new Error("The id of a lease is a whole number above 0.");
   const query = ttl !== undefined ? `?ttl=${timeToLiveOf(ttl)}ms` : lease !== null ? `?lease=${Number(lease)}` : "";
-  const done = await (await send("PUT", path + query, options)).json();
-  if (ttl !== undefined && !done.ttlMs) throw new Error("A server of an earlier release wrote the key without its time to live.");
-  return done;
+  return (await send("PUT", path + query, options)).json();
 }
 
 /** Returns the number of keys that were deleted. */

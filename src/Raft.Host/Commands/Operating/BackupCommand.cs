@@ -109,7 +109,6 @@ internal static class BackupCommand
             .GetAsync("Waiting for the snapshot", () => call.Api.OpenAsync(route, cancellationToken, SnapshotWait.Limit))
             .ConfigureAwait(false);
 
-        // A node of an earlier release asks no leader, and sends no such header.
         if (NodeApi.HeaderOf(answer, ApiNames.ConsistencyHeader) is null or ConsistencyName.Stale)
             await call.Error.WriteLineAsync("No leader has confirmed this backup, so it may lack acknowledged writes.")
                 .ConfigureAwait(false);

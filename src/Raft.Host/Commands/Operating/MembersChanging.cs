@@ -139,30 +139,20 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
         }
     }
 
-    /// <summary>
-    /// Requests the change, and once more if the node to add has yet to contact the leader. The API of an earlier release does
-    /// not wait for that, so there the request is repeated.
-    /// </summary>
+    /// <summary>Requests the change, and once more if the node to add has yet to contact the leader.</summary>
     private async Task RequestAsync(bool waits, CancellationToken cancellationToken)
     {
-        var since = TimeProvider.System.GetTimestamp();
-        for (var isFirst = true; ; isFirst = false)
+        try
         {
-            try
-            {
-                using var message = request.ToMessage(awaitsNode: !isFirst);
-                var timeout = isFirst ? (TimeSpan?)null : WaitingRequest;
-                (await call.Api.SendAsync(message, cancellationToken, timeout).ConfigureAwait(false)).Dispose();
-                return;
-            }
-            catch (CommandFailedException e) when (
-                waits && e.IsNotFound && TimeProvider.System.GetElapsedTime(since) < ApiLimits.ArrivalTimeout)
-            {
-                if (!await IsAwaitedAsync(cancellationToken).ConfigureAwait(false)) throw;
-                if (isFirst)
-                    Terminal.WriteLine(call.Error, $"{request.Node} has not contacted the leader yet.", Tone.Faint);
-                await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
-            }
+            using var message = request.ToMessage(awaitsNode: false);
+            (await call.Api.SendAsync(message, cancellationToken).ConfigureAwait(false)).Dispose();
+        }
+        catch (CommandFailedException e) when (waits && e.IsNotFound)
+        {
+            if (!await IsAwaitedAsync(cancellationToken).ConfigureAwait(false)) throw;
+            Terminal.WriteLine(call.Error, $"{request.Node} has not contacted the leader yet.", Tone.Faint);
+            using var message = request.ToMessage(awaitsNode: true);
+            (await call.Api.SendAsync(message, cancellationToken, WaitingRequest).ConfigureAwait(false)).Dispose();
         }
     }
 

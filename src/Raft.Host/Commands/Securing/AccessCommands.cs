@@ -16,9 +16,6 @@ internal static class AccessCommands
     private const string NoTokens = "this node issues no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
         + " a service must set Raft:Api:IssueTokens, or IssueTokens and AllowChanges in MapRaft.";
 
-    /// <summary>How a server begins to refuse a field that it does not know.</summary>
-    private const string UnknownField = "Send the name and the role";
-
     public static Command CreateToken()
     {
         var command = new ClientCommand(
@@ -28,7 +25,7 @@ internal static class AccessCommands
             (call, cancellationToken) => call.ShowAsync<TokensAnswer>(Tokens, AccessText.Write, cancellationToken), NoTokens);
         AddRevoke(command);
         command.AddSubcommand("link", "Print a login link for the dashboard of this node, gateway or service.")
-            .Does(LinkAsync, "this node has no login links: it needs no token, has no dashboard, or has an earlier version.");
+            .Does(LinkAsync, "this node has no login links: it needs no token, or has no dashboard.");
         return command;
     }
 
@@ -77,16 +74,8 @@ internal static class AccessCommands
                 $"Created {token.Name} with the role {token.Role}{keys}{until}. Save the token: it is shown only once.");
             output.WriteLine(token.Token);
         }
-        try
-        {
-            await call.PostAsync<NewTokenAnswer>(Tokens, wanted, Write, cancellationToken).ConfigureAwait(false);
-        }
-        catch (CommandFailedException e) when (e.Message.StartsWith(UnknownField, StringComparison.Ordinal))
-        {
-            var feature = wanted.ContainsKey("prefixes") ? "have prefixes" : "expire";
-            throw new CommandFailedException(
-                $"this node runs an earlier release, whose tokens can't {feature}, and created none; upgrade all nodes first.");
-        }
+
+        await call.PostAsync<NewTokenAnswer>(Tokens, wanted, Write, cancellationToken).ConfigureAwait(false);
     }
 
     private static void AddRevoke(ClientCommand tokens)

@@ -43,7 +43,7 @@ internal sealed class StateApi(ClientCall call, string kind)
         }
         catch (CommandFailedException e) when (e.IsUnknownPath)
         {
-            const string Needs = "needs the dashboard of a service with replicated actors, of release 0.5 or later";
+            const string Needs = "needs the dashboard of a service with replicated actors";
             throw new CommandFailedException(
                 content is null ? $"this {Needs}, such as --node http://localhost:5101/raft." : $"{e.Message} It also {Needs}.");
         }

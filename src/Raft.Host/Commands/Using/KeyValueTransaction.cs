@@ -50,7 +50,7 @@ internal static class KeyValueTransaction
         });
     }
 
-    /// <summary>Deletes the keys with a prefix. An earlier release would say that the key of a DELETE is empty.</summary>
+    /// <summary>Deletes the keys with a prefix.</summary>
     public static async Task DeletePrefixAsync(
         ClientCall call, string prefix, int limit, string? idempotencyKey, CancellationToken cancellationToken)
     {

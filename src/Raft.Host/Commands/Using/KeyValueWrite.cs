@@ -1,9 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Formatting;
-using Raft.Coordination;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
@@ -48,12 +46,10 @@ internal static class KeyValueWrite
                 .ConfigureAwait(false);
             var revision = parsed.GetValue(ifAbsent) ? 0 : parsed.GetValue(ifRevision);
             var write = new Write(parsed.GetRequiredValue(key), bytes, revision, parsed.GetValue(idempotencyKey));
-            Task PutAsync(long id) => SendAsync(call, write with { Lease = id }, cancellationToken);
-            var put = parsed.GetValue(timeToLive) is { } time
-                ? SendAsync(call, write, time, cancellationToken)
-                : parsed.GetValue(lease) is { } given ? LeasedPut.WithLeaseAsync(call.Api, given, PutAsync, cancellationToken)
-                : PutAsync(0);
-            await put.ConfigureAwait(false);
+            var ending = parsed.GetValue(timeToLive) is { } time ? $"?ttl={Readable.Number((long)time.TotalMilliseconds)}ms"
+                : parsed.GetValue(lease) is { } id and > 0 ? $"?lease={Readable.Number(id)}"
+                : "";
+            await SendAsync(call, write with { Ending = ending }, cancellationToken).ConfigureAwait(false);
         });
     }
 
@@ -109,27 +105,9 @@ internal static class KeyValueWrite
         return option.Refusing(Checks.Parses(Raft.Actors.Protocol.IdempotencyKey.Parse, "--idempotency-key is not valid. "));
     }
 
-    private static async Task SendAsync(ClientCall call, Write write, TimeSpan timeToLive, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var put = KeyOperation.PutWithTimeToLive(write.Key, write.Value, timeToLive);
-            var done = await ExpiringPut.SendAsync(call, put, write.IfRevision, write.IdempotencyKey, cancellationToken)
-                .ConfigureAwait(false);
-            await PrintAsync(call, write, RaftJson.Text(done)).ConfigureAwait(false);
-        }
-        catch (CommandFailedException e) when (ExpiringPut.NeedsLease(e))
-        {
-            var once = ExpiringPut.KeyAfter(e, write.IdempotencyKey);
-            Task PutAsync(long id) => SendAsync(call, write with { Lease = id, IdempotencyKey = once }, cancellationToken);
-            await LeasedPut.WithNewLeaseAsync(call.Api, timeToLive, write.IdempotencyKey, PutAsync, cancellationToken)
-                .ConfigureAwait(false);
-        }
-    }
-
     private static async Task SendAsync(ClientCall call, Write write, CancellationToken cancellationToken)
     {
-        var path = KeyValueCommands.PathOf(write.Key) + (write.Lease == 0 ? "" : $"?lease={write.Lease}");
+        var path = KeyValueCommands.PathOf(write.Key) + write.Ending;
         using var request = new HttpRequestMessage(write.Value is null ? HttpMethod.Delete : HttpMethod.Put, path);
         if (write.Value is { } value) request.Content = new ByteArrayContent(value);
         if (write.IfRevision == 0) request.Headers.Add("If-None-Match", "*");
@@ -138,12 +116,9 @@ internal static class KeyValueWrite
 
         using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        await PrintAsync(call, write, text).ConfigureAwait(false);
-    }
-
-    private static async Task PrintAsync(ClientCall call, Write write, string text)
-    {
         var done = call.Api.Parse<WriteAnswer>(text);
+        if (write.Ending.Length > 0 && done.Lease == 0)
+            throw new CommandFailedException("the key is set, but will not end: the node runs a release before 0.5. Upgrade it.");
         await call.Out.WriteLineAsync(call.IsJson
             ? text
             : $"{Terminal.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
@@ -152,5 +127,9 @@ internal static class KeyValueWrite
     }
 
     /// <summary>A put, or without a value a deletion. The revision 0 stands for a key that does not exist.</summary>
-    private sealed record Write(string Key, byte[]? Value, long? IfRevision, string? IdempotencyKey, long Lease = 0);
+    private sealed record Write(string Key, byte[]? Value, long? IfRevision, string? IdempotencyKey)
+    {
+        /// <summary>The query that gives the key a lease or a time to live; empty for neither.</summary>
+        public string Ending { get; init; } = "";
+    }
 }

@@ -25,12 +25,12 @@ internal static class LeaseCommands
     };
 
     /// <summary>Returns the path of a lease in the API.</summary>
-    public static string PathOf(long lease) => $"/api/leases/{Readable.Number(lease)}";
+    private static string PathOf(long lease) => $"/api/leases/{Readable.Number(lease)}";
 
     /// <summary>Grants a lease.</summary>
     /// <returns>The response, and its text.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
-    public static Task<(GrantAnswer Answer, string Text)> GrantAsync(
+    private static Task<(GrantAnswer Answer, string Text)> GrantAsync(
         NodeApi api, TimeSpan timeToLive, string? idempotencyKey, CancellationToken cancellationToken) =>
         api.WriteAsync<GrantAnswer>(
             HttpMethod.Post,

@@ -54,16 +54,6 @@ public sealed class StoreClientTests(SharedNode shared) : IClassFixture<SharedNo
     }
 
     [Fact]
-    public async Task A_put_with_a_time_to_live_passes_over_a_server_that_does_not_know_it()
-    {
-        const string Refusal = """{"title":"Invalid body","detail":"The transaction is invalid at then[0].ttlMs in line 1."}""";
-        using var old = new StrangeServer($"HTTP/1.1 400 Bad Request\r\nContent-Length: {Refusal.Length}\r\n\r\n{Refusal}");
-        using var store = new RaftKeyValueClient($"Endpoints=http://{old.Address},{shared.Node.Url};Timeout=60");
-
-        Assert.NotNull(await store.PutWithTimeToLiveAsync("passed", default, Long));
-    }
-
-    [Fact]
     public async Task Every_comparison_and_operation_reaches_the_store()
     {
         await _store.DeletePrefixAsync("t/");
@@ -138,7 +128,7 @@ public sealed class StoreClientTests(SharedNode shared) : IClassFixture<SharedNo
 
         var e = await Assert.ThrowsAsync<RaftRequestException>(() => onlyOld.Leases.GetAsync(lease));
 
-        Assert.Contains("earlier release", e.Message, StringComparison.Ordinal);
+        Assert.Contains("another API prefix", e.Message, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotImplemented, e.StatusCode);
         Assert.False(onlyOld.AsCoordinationStore().IsTransient(e));
         Assert.Equal(Long, await mixed.Leases.KeepAliveAsync(lease));

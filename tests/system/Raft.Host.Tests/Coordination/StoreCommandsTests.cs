@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Client;
-using Raft.Host.Commands.Using;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;
@@ -73,13 +72,18 @@ public sealed class StoreCommandsTests(SharedNode shared) : IClassFixture<Shared
         await FailAsync(renew);
     }
 
-    [Fact]
-    public async Task A_put_with_a_time_to_live_that_was_made_with_a_lease_is_not_applied_again_after_an_upgrade()
+    [Theory]
+    [InlineData("--ttl", "1h")]
+    [InlineData("--lease", "5")]
+    public async Task A_put_fails_if_the_node_has_ignored_when_the_key_ends(string option, string value)
     {
-        var lease = await DoAsync("lease", "grant", "1h", "--idempotency-key", LeasedPut.DerivedKey("lease", "former")!);
-        var first = await DoAsync("kv", "put", "former", "1", "--lease", lease.Trim(), "--idempotency-key", "former");
+        using var old = new StrangeServer("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n"
+            + """{"key":"a","revision":2,"index":2,"term":1}""");
 
-        Assert.Equal(first, await DoAsync("kv", "put", "former", "1", "--ttl", "1h", "--idempotency-key", "former"));
+        var output = await CommandLine.ExpectAsync(
+            ExitCode.Failed, ["kv", "put", "a", "1", option, value, "--node", $"http://{old.Address}"]);
+
+        Assert.Contains("the key is set, but will not end", output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -160,14 +164,14 @@ public sealed class StoreCommandsTests(SharedNode shared) : IClassFixture<Shared
     [InlineData("kv delete --prefix a")]
     [InlineData("locks")]
     [InlineData("lock a")]
-    public async Task A_node_of_an_earlier_release_is_named_in_one_line(string line)
+    public async Task A_server_without_the_route_is_named_in_one_line(string line)
     {
         using var old = new StrangeServer("HTTP/1.1 404 Not Found\r\nContent-Type: application/problem+json\r\n"
             + "X-Content-Type-Options: nosniff\r\nConnection: close\r\nContent-Length: 24\r\n\r\n{\"title\":\"Unknown path\"}");
 
         var output = await CommandLine.ExpectAsync(ExitCode.Failed, [.. line.Split(' '), "--node", old.Address]);
 
-        Assert.Matches(@"\Araft: [^\n]* earlier release[^\n]*\n\z", output);
+        Assert.Matches(@"\Araft: [^\n]* (offers no leases|does not offer this)[^\n]*\n\z", output);
     }
 
     private async Task<string> DoAsync(params string[] args) => (await CommandLine.DoAsync(_node, args)).Output;
