@@ -45,7 +45,7 @@ internal static class ActorFindings
         if (overview.AwaitingUpgrade.Count == 0) yield break;
         yield return new Topic("upgrade").Note(
             "Until all members run this release and have responded, refused messages are listed as parked, and an earlier leader "
-            + "drops them. With a member from before release 0.5, there are no indexes, projections or stored collections.",
+            + "drops them.",
             "Finish the rolling update, and start the members that are down.") with
         {
             Groups = overview.AwaitingUpgrade,

@@ -39,7 +39,7 @@ internal static class ChangeDocument
             [410] = "This node no longer has all changes after that index, only those after `oldestIndex`, or the index is "
                 + "of another cluster. Read the keys, and follow the changes after the `Raft-Index` of that response.",
             [429] = "A queue is full. Try again after `Retry-After` seconds.",
-            [501] = "This is a gateway, and the leader runs an earlier release. Upgrade all nodes, or use a node.",
+            [501] = "This process has no node of the group. Use one that has.",
             [503] = "There is no leader, or the server has reached its limit of watches. Try again after `Retry-After` "
                 + "seconds, or use another node.",
         },
@@ -48,8 +48,7 @@ internal static class ChangeDocument
             [400] = new("Invalid after", "after is 'ten'; it must be a whole number from 0 to 9223372036854775807."),
             [410] = new("Changes gone", "This node no longer has all changes after index 12, only those after 9041. Read the "
                 + "state, and watch the changes after the index of that read."),
-            [501] = new("Earlier release", "The leader, n1, runs an earlier release, which sends no changes to gateways. "
-                + "Upgrade all nodes, or watch at a node."),
+            [501] = new("No node here", "This process has no changes. Send the request to a node."),
         },
     };
 }

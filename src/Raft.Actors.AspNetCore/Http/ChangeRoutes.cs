@@ -45,16 +45,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     private async Task<ChangeLog> CurrentChangesAsync(CancellationToken cancellationToken)
     {
         if (group() is RaftGateway gateway)
-        {
-            try
-            {
-                return await gateway.GetChangesAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
-            }
-            catch (NotSupportedException e)
-            {
-                throw new RequestProblemException(StatusCodes.Status501NotImplemented, "Earlier release", e.Message);
-            }
-        }
+            return await gateway.GetChangesAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
 
         var changes = group().Changes ?? throw new RequestProblemException(
             StatusCodes.Status501NotImplemented, "No node here", "This process has no changes. Send the request to a node.");

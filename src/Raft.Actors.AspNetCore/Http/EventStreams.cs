@@ -74,9 +74,8 @@ internal sealed class EventStreams(CancellationToken stopping)
             ? id
             : null;
 
-    /// <summary>501 ends with a rolling upgrade.</summary>
-    private static bool IsTemporary(ProblemDetails problem) => problem.Status
-        is StatusCodes.Status429TooManyRequests or StatusCodes.Status501NotImplemented or StatusCodes.Status503ServiceUnavailable;
+    private static bool IsTemporary(ProblemDetails problem) =>
+        problem.Status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable;
 
     private async Task AnswerAsync(HttpContext context, Func<Task<IAsyncEnumerable<SseItem<string>>>> open)
     {

@@ -10,7 +10,7 @@ namespace Raft.Actors.Groups;
 /// </summary>
 internal sealed class ChangeSource : ReceiveActor
 {
-    /// <summary>The actor's name below <c>/user</c>. Processes of older releases have no such actor.</summary>
+    /// <summary>The actor's name below <c>/user</c>.</summary>
     public const string Name = "raft.changes";
 
     /// <summary>How long a request waits for a change.</summary>

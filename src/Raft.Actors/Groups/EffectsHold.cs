@@ -49,24 +49,17 @@ internal sealed class EffectsHold(IReadOnlyList<IHeldGroup> groups, string holde
     {
         _led = await Task.WhenAll(groups.Select(async group =>
             (group, await group.FindLeaderAsync(cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false);
-        try
+        await LookAsync(cancellationToken).ConfigureAwait(false);
+        for (var look = 0; Obstacle is not null; look++)
         {
-            await LookAsync(cancellationToken).ConfigureAwait(false);
-            for (var look = 0; Obstacle is not null; look++)
-            {
-                if (Wait > TimeSpan.Zero || look * DrainInterval >= drainTime) return false;
-                await pause(DrainInterval, cancellationToken).ConfigureAwait(false);
-                if (!await LookAsync(cancellationToken).ConfigureAwait(false)) return false;
-            }
+            if (Wait > TimeSpan.Zero || look * DrainInterval >= drainTime) return false;
+            await pause(DrainInterval, cancellationToken).ConfigureAwait(false);
+            if (!await LookAsync(cancellationToken).ConfigureAwait(false)) return false;
+        }
 
-            // No group freezes earlier, because a handler of another one may still need it.
-            _freezes = true;
-            if (!await LookAsync(cancellationToken).ConfigureAwait(false) || Obstacle is not null) return false;
-        }
-        catch (NoAnswerException e)
-        {
-            throw new NoAnswerException($"{e.Message} A node of an earlier release can't take part in a backup of all groups.");
-        }
+        // No group freezes earlier, because a handler of another one may still need it.
+        _freezes = true;
+        if (!await LookAsync(cancellationToken).ConfigureAwait(false) || Obstacle is not null) return false;
 
         _renewals = RenewAsync(_ended.Token);
         return true;

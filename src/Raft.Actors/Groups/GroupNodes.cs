@@ -145,15 +145,6 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         var query = BarrierFor(leader);
         var answer = await AskAsync<ClientReplies>(leader.NodeId, query, timeout, cancellationToken).ConfigureAwait(false);
         if (answer.Replies is [QueryAnswered answered]) return answered.AppliedIndex;
-
-        // A node of an earlier release asks its state machine after the round, and a refusal of that has no index.
-        if (answer.Replies is [RequestRefused])
-        {
-            var now = await AskAsync<NodeStatus>(leader.NodeId, GetStatus.Instance, timeout, cancellationToken)
-                .ConfigureAwait(false);
-            if (StillLeads(leader, now)) return now.CommitIndex;
-        }
-
         throw new NoAnswerException($"{leader.NodeId} has lost leadership, or is overloaded.");
     }
 

@@ -93,7 +93,6 @@ public sealed class RaftGateway : IRaftGroup
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The copy; the same for all calls.</returns>
     /// <exception cref="NoAnswerException">There is no leader, or the copy has not caught up in time.</exception>
-    /// <exception cref="NotSupportedException">The leader runs an earlier release, which sends no changes.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<ChangeLog> GetChangesAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _changes.Value.GetAsync(timeout, cancellationToken);

@@ -10,8 +10,6 @@ namespace Raft.ReplicatedActors.Clients;
 /// <summary>Tells the other processes of the service what calls this one has made, and how many groups it has.</summary>
 internal sealed class CallReporter : ReceiveActor
 {
-    private const string TransportClass = "akka.remote.dot-netty.tcp.transport-class";
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <param name="meter">Has measured the calls.</param>
@@ -20,6 +18,7 @@ internal sealed class CallReporter : ReceiveActor
     {
         byte[] Report() => new ProcessCalls(meter.Report()) { Groups = count.Reported }.ToByteArray();
 
+        // Release 0.5 asks with bare bytes, unless it has the transport of Raft.Actors.Remote.
         Receive<byte[]>(_ => Sender.Tell(Report()));
         Receive<GetProcessReport>(_ => Sender.Tell(new ProcessReported(Report())));
     }
@@ -30,22 +29,10 @@ internal sealed class CallReporter : ReceiveActor
 
     /// <summary>Returns the calls of the processes whose reporters answer in time.</summary>
     public static async Task<IReadOnlyList<ProcessCalls>> AskAsync(
-        ActorSystem system, IEnumerable<IActorRef> reporters, CancellationToken cancellationToken)
+        IEnumerable<IActorRef> reporters, CancellationToken cancellationToken)
     {
-        var asked = reporters.Select(one => one.TryAskAsync<object>(QuestionIn(system), Timeout, cancellationToken));
+        var asked = reporters.Select(one => one.TryAskAsync<ProcessReported>(new GetProcessReport(), Timeout, cancellationToken));
         var answers = await Task.WhenAll(asked).ConfigureAwait(false);
-        return [.. answers.OfType<object>().Select(Parse)];
+        return [.. answers.OfType<ProcessReported>().Select(answer => ProcessCalls.Parser.ParseFrom(answer.Report.Span))];
     }
-
-    private static ProcessCalls Parse(object answer) =>
-        ProcessCalls.Parser.ParseFrom(answer is ProcessReported reported ? reported.Report.Span : (byte[])answer);
-
-    /// <summary>
-    /// Returns the question for a system's transport. That of Raft.Actors.Remote drops bare bytes. Over any other, the process
-    /// may have the release 0.2, which knows only those.
-    /// </summary>
-    private static object QuestionIn(ActorSystem system) =>
-        system.Settings.Config.GetString(TransportClass, "").StartsWith("Raft.", StringComparison.Ordinal)
-            ? new GetProcessReport()
-            : Array.Empty<byte>();
 }

@@ -80,7 +80,7 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
         CallReporter.AskAsync(
-            system, replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name)), cancellationToken);
+            replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name)), cancellationToken);
 
     public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings)
     {

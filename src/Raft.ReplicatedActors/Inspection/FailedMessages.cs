@@ -170,29 +170,10 @@ public sealed class FailedMessages
     private async Task<(InboxPage, GroupSlots?)> AskAsync(
         int group, ListInboxes list, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        Task<T> QueryAsync<T>(ActorQuery query, MessageParser<T> parser)
-            where T : IMessage<T> => _router.ClientOf(group).AskAsync(query, parser, consistency, cancellationToken);
-
-        async Task<(InboxPage, GroupSlots?)> ListAsync()
-        {
-            var page = await QueryAsync(new ActorQuery { Inboxes = list }, InboxPage.Parser).ConfigureAwait(false);
-            return (page, page.Slots);
-        }
-
-        try
-        {
-            return await ListAsync().ConfigureAwait(false);
-        }
-        catch (RequestRefusedException)
-        {
-            // An earlier release refuses the query. Its group has no inboxes, but its slots may have moved to one that has.
-            // If the upgrade has ended meanwhile, the second answer counts.
-            var overview = await _kinds.OverviewOfAsync(group, consistency, cancellationToken).ConfigureAwait(false);
-            if (overview.Format >= Formats.Inboxes) return await ListAsync().ConfigureAwait(false);
-            if (!overview.LogsDecisions) return (new InboxPage(), null);
-            var slots = await QueryAsync(new ActorQuery { Slots = new Empty() }, GroupSlots.Parser).ConfigureAwait(false);
-            return (new InboxPage(), slots.IsPrepared ? slots : null);
-        }
+        var query = new ActorQuery { Inboxes = list };
+        var page = await _router.ClientOf(group).AskAsync(query, InboxPage.Parser, consistency, cancellationToken)
+            .ConfigureAwait(false);
+        return (page, page.Slots);
     }
 
     private async Task<ResolvedMessages> ResolveAllAsync(
@@ -237,20 +218,10 @@ public sealed class FailedMessages
         command.Call = new Call { Kind = kind, Name = name, Resolve = new() { Id = ActorKey.Bytes(id), IsDiscarded = discards } };
         var applied = await _router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         var outcome = Outcome.Parser.ParseFrom(applied.Result.Span);
-        if (!outcome.HasResult) throw await RefusalAsync(slot, outcome, cancellationToken).ConfigureAwait(false);
+        if (!outcome.HasResult) throw new RequestRefusedException(outcome.Refused + outcome.Failed);
         if (ResolvedMessage.Parser.ParseFrom(outcome.Result).IsFound) return true;
         if (_catalog.Find(kind) is null) await RequireGoneAsync(kind, name, id, cancellationToken).ConfigureAwait(false);
         return false;
-    }
-
-    /// <summary>An earlier release takes the order for a command without a type, and says that it has no handler.</summary>
-    private async Task<RequestRefusedException> RefusalAsync(int slot, Outcome outcome, CancellationToken cancellationToken)
-    {
-        var group = _router.Routes.Owners.OwnerOf(slot);
-        var overview = await _kinds.OverviewOfAsync(group, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-        return new RequestRefusedException(overview.Format < Formats.Inboxes
-            ? "The group keeps no failed messages until all its members run this release."
-            : outcome.Refused + outcome.Failed);
     }
 
     /// <summary>The order for an actor of a kind that this build lacks goes to the wrong group if the kind was placed.</summary>

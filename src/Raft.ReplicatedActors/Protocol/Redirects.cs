@@ -12,21 +12,10 @@ internal static class Redirects
     public const string Sentence =
         "The actors are now spread over further groups, which this client can't reach: upgrade it, or turn placement on.";
 
-    /// <summary>
-    /// release 0.3 lacks the field, and has the redirect in the reason instead, as Base64 after this text. A node can't tell the
-    /// release of a client, so it sends both.
-    /// </summary>
-    private const string LegacyPrefix = $"{Sentence} Route: ";
-
     /// <summary>Refuses a command or a query with a redirect.</summary>
-    public static void Send(Redirect redirect, Action<string, byte[]> refuse) =>
-        refuse(LegacyPrefix + redirect.ToByteString().ToBase64(), redirect.ToByteArray());
+    public static void Send(Redirect redirect, Action<string, byte[]> refuse) => refuse(Sentence, redirect.ToByteArray());
 
     /// <returns>Null if the refusal has another reason.</returns>
     public static Redirect? Of(RequestRefusedException refusal) =>
-        (refusal.Redirect ?? ReadLegacy(refusal.Message)) is { } bytes ? Redirect.Parser.ParseFrom(bytes) : null;
-
-    private static byte[]? ReadLegacy(string reason) => reason.StartsWith(LegacyPrefix, StringComparison.Ordinal)
-        ? Convert.FromBase64String(reason[LegacyPrefix.Length..])
-        : null;
+        refusal.Redirect is { } bytes ? Redirect.Parser.ParseFrom(bytes) : null;
 }

@@ -175,25 +175,10 @@ public sealed class FailedMessagesTests : IDisposable
         await Assert.ThrowsAsync<OverloadedException>(() => messages.ListAsync(new() { Kind = "Printer" }));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_group_of_an_earlier_release_has_no_messages_however_it_words_its_refusal(bool logsDecisions)
-    {
-        var group = new Group(query =>
-            query.Overview is not null ? new GroupOverview { LogsDecisions = logsDecisions }
-            : query.Slots is not null && logsDecisions ? new GroupSlots()
-            : throw new RequestRefusedException("What?"));
-
-        Assert.Empty((await new FailedMessages(Catalog(groups: 1), Routers.Of([group])).ListAsync()).Messages);
-    }
-
     [Fact]
     public async Task The_refusal_of_a_group_with_inboxes_is_no_empty_list()
     {
-        var group = new Group(query => query.Overview is null
-            ? throw new RequestRefusedException("The query is of a newer version.")
-            : new GroupOverview { Format = Formats.Inboxes });
+        var group = new Group(_ => throw new RequestRefusedException("The query is of a newer version."));
 
         await Assert.ThrowsAsync<RequestRefusedException>(
             () => new FailedMessages(Catalog(groups: 1), Routers.Of([group])).ListAsync());

@@ -16,7 +16,6 @@ internal sealed class ProposalQueue
     private readonly LeaderState _leader;
     private readonly RaftSettings _settings;
     private readonly PendingBytes _ofProcess;
-    private readonly ReadOnlyMemory<byte> _sessionLimits;
     private readonly ReadOnlyMemory<byte> _saltedLimits;
     private readonly Queue<PendingProposal> _pending = new();
     private readonly Queue<WaitingClient> _uncommitted = new();
@@ -38,12 +37,12 @@ internal sealed class ProposalQueue
         _settings = settings;
         _ofProcess = ofProcess;
         _inheritedBytes = inheritedBytes;
-        _sessionLimits = new SessionLimits(settings.SessionTimeout, settings.MaxSessions, settings.MaxSessionReplies)
+        var limits = new SessionLimits(settings.SessionTimeout, settings.MaxSessions, settings.MaxSessionReplies)
         {
             Retention = settings.Client.RequestTimeout,
             MaxResultBytes = settings.MaxSessionBytes,
         }.Encode();
-        _saltedLimits = SessionOpening.Encode(salt, _sessionLimits);
+        _saltedLimits = SessionOpening.Encode(salt, limits);
     }
 
     /// <summary>
@@ -151,9 +150,7 @@ internal sealed class ProposalQueue
             return entries[^1];
         }
 
-        LogEntry OpenSession() => _leader.FirstOutdated(now) is null
-            ? Add(EntryKind.OpenSaltedSession, _saltedLimits, origin: null)
-            : Add(EntryKind.OpenSession, _sessionLimits, origin: null);
+        LogEntry OpenSession() => Add(EntryKind.OpenSaltedSession, _saltedLimits, origin: null);
 
         while (_pending.TryPeek(out var pending) && HasRoomFor(pending.Proposal, entries.Count, bytes))
         {

@@ -27,7 +27,6 @@ internal sealed class VersionGate(
     /// <summary>Records the features in a follower's acknowledgement, and returns whether they have changed.</summary>
     public bool Learn(Progress progress, FeatureSet? features)
     {
-        progress.ReportsFeatures = features is not null;
         if (features is null || features == progress.Features) return false;
         progress.Features = features;
         if (machine.Version < _versions?.Latest) Share();
@@ -72,7 +71,7 @@ internal sealed class VersionGate(
         // A new leader may lack answers and entries that are about to arrive. Its client then asks again.
         if (machine.LastApplied.Next() < leader.FirstIndexOfTerm || node.Now - _electedAt < node.Settings.ElectionTimeoutMax)
             return new NotLeader(proposal.RequestId);
-        return leader.Followers[member] is { Features: not null } or { Round: > 0, ReportsFeatures: false }
+        return leader.Followers[member] is { Features: not null }
             ? new RequestRefused(
                 proposal.RequestId, $"{feature} need this release on all members, but {member} runs an earlier one. Upgrade it.")
             { Code = RefusalCodes.UpgradeNeeded }

@@ -110,8 +110,6 @@ internal sealed class MemberChanges(
         state.CommitIndex < leader.FirstIndexOfTerm || state.Members.History.ChangedAt > state.CommitIndex
             ? $"{node.Id} has yet to commit what is in its log; try again in a moment."
         : transfer.IsUnderWay ? "Leadership is being transferred; try again in a moment."
-        : !state.Members.Current.IsChanged && leader.FirstOutdated(node.Now) is { } outdated
-            ? $"{outdated} has not confirmed that its version can read a change of the members. Update all nodes first."
         : null;
 
     /// <summary>Begins a change that no operator requested (<c>raft.join</c>, <c>raft.dead-node-timeout</c>).</summary>

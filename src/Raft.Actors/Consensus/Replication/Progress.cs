@@ -75,9 +75,6 @@ internal sealed class Progress
     /// <summary>What the follower can apply; null until it has said so.</summary>
     public FeatureSet? Features { get; set; }
 
-    /// <summary>Whether its newest acknowledgement said so. If not, it may run the first release.</summary>
-    public bool ReportsFeatures { get; set; }
-
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }
 

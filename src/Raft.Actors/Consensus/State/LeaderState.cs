@@ -116,7 +116,7 @@ internal sealed class LeaderState
         var former = Followers[follower];
         var fresh = NewProgress(lastIndex, now);
         (fresh.IsVoter, fresh.IsOutgoing) = (former.IsVoter, former.IsOutgoing);
-        (fresh.ReportsFeatures, fresh.Removed) = (former.ReportsFeatures, former.Removed);
+        fresh.Removed = former.Removed;
         if (former.CatchUp is not null) fresh.CatchUp = new CatchUp(_settings.ElectionTimeoutMin, lastIndex, now);
         return Followers[follower] = fresh;
     }
@@ -181,17 +181,6 @@ internal sealed class LeaderState
         foreach (var learner in learners)
         {
             if (HasCaughtUp(learner.Node, now)) return learner;
-        }
-
-        return null;
-    }
-
-    /// <summary>A follower that answers and has not said that it can read changes of the members; null if none.</summary>
-    public NodeId? FirstOutdated(TimeSpan now)
-    {
-        foreach (var (id, progress) in Followers)
-        {
-            if (!progress.ReportsFeatures && IsHeard(id, now)) return id;
         }
 
         return null;

@@ -39,7 +39,7 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
 internal record Query(long RequestId, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>
-    /// Whether only the index of the answer is wanted, so the state machine is not asked. A node of an earlier release asks it.
+    /// Whether only the index of the answer is wanted, so the state machine is not asked.
     /// </summary>
     public bool IsBarrier { get; init; }
 
@@ -211,7 +211,7 @@ internal static class RefusalCodes
     public const string KeyIsUsed = "idempotency-key-used";
     public const string ReplicasDiffer = "replicas-differ";
 
-    /// <summary>A leader of an earlier release has appended the command, so its idempotency key is used up.</summary>
+    /// <summary>The state machine does not know the command. It is in the log, so its idempotency key is used up.</summary>
     public const string UnknownCommand = "unknown-command";
 
     /// <summary>A typed state machine would misread the command. An earlier build may have applied it.</summary>

@@ -168,10 +168,7 @@ internal static partial class RaftCodec
         _ => throw new FormatException($"The reply to request {p.RequestId} has no outcome."),
     };
 
-    /// <summary>Earlier releases send only the text.</summary>
-    private static string? CodeOf(Reply p) => p.Code.Length > 0 ? p.Code
-        : p.Refused.Contains("' was used for another command", StringComparison.Ordinal) ? RefusalCodes.KeyIsUsed
-        : null;
+    private static string? CodeOf(Reply p) => p.Code.Length > 0 ? p.Code : null;
 
     private static LeaderIsMessage ToProto(LeaderIs m)
     {

@@ -45,8 +45,8 @@ internal sealed record PlacementTable(
     string Cluster, long Version, IReadOnlyList<ProcessEntry> Processes, IReadOnlyList<StoredNote> Notes)
 {
     /// <summary>
-    /// The note that is not empty while all members honour <see cref="Draining.Needed"/>; no set can have this name. Release 0.3
-    /// would accept the drains that others refuse. It keeps a note like any other, but would drop a new property.
+    /// The note that is not empty once <see cref="Draining.Needed"/> counts; no set can have this name. Release 0.3 accepted
+    /// every drain, so the entries before it must be applied in that way.
     /// </summary>
     public const string DrainsNote = "(drains)";
 

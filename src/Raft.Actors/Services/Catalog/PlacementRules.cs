@@ -57,15 +57,12 @@ internal static class PlacementRules
         return left < needed ? $"a group needs {needed} processes, and {left} would be left" : null;
     }
 
-    /// <summary>Returns the command that turns the check of drains on or off; null if it stays as it is.</summary>
-    /// <param name="table">The table.</param>
-    /// <param name="members">For each member, whether its release has the check; null if it is silent.</param>
-    public static PlacementCommand? SwitchDrainCheck(PlacementTable table, IEnumerable<bool?> members)
+    /// <summary>Returns the command that turns the check of drains on; null if it is on.</summary>
+    public static PlacementCommand? TurnOnDrainCheck(PlacementTable table)
     {
-        var isOn = table.ChecksDrains();
-        if (members.All(has => has ?? isOn) == isOn) return null;
+        if (table.ChecksDrains()) return null;
         var version = table.Notes.FirstOrDefault(note => note.Name == PlacementTable.DrainsNote)?.Version ?? 0;
-        return new PlacementCommand { Note = new StoredNote(PlacementTable.DrainsNote, version, new byte[isOn ? 0 : 1]) };
+        return new PlacementCommand { Note = new StoredNote(PlacementTable.DrainsNote, version, new byte[1]) };
     }
 
     /// <summary>Returns why a process must not get a replica, as a sentence; null if it may.</summary>

@@ -83,8 +83,7 @@ internal sealed class ClusterStatus
     public string? WhyNeeded(CatalogEntry entry) => Members
         .Select(node => Reports.GetValueOrDefault(node) is not { } report ? $"{node} does not answer, and may need it"
             : report.Facts.Kinds.Contains(entry.Kind) ? $"the program of {node} still has it"
-            : report.ChecksDrains ? null
-            : $"{node} runs an earlier release")
+            : null)
         .FirstOrDefault(why => why is not null);
 
     /// <summary>Returns who leads the groups whose voters all answer, so that a silent process holds up no other.</summary>

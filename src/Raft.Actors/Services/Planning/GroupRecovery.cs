@@ -34,7 +34,7 @@ internal sealed class GroupRecovery(PlannerContext context, IReadOnlyCollection<
         {
             if (lost.Contains(new NodeId(report.Node)))
                 throw new GroupRefusedException($"{report.Node} is named as lost, but it answers. If its data is gone, stop it.");
-            if (!report.ChecksDrains)
+            if (!report.NotesRecoveries)
                 throw new GroupRefusedException($"{report.Node} runs an earlier release. Upgrade all remaining processes first.");
         }
 
@@ -122,8 +122,7 @@ internal sealed class GroupRecovery(PlannerContext context, IReadOnlyCollection<
     {
         var cluster = await context.GetClusterStatusAsync().ConfigureAwait(false);
         var (news, group) = (new ClusterRecovers(choice.Cluster, []), context.Settings.Group);
-        foreach (var node in cluster.Reports.Values.Where(report => report.NotesRecoveries)
-            .Select(report => new NodeId(report.Node)))
+        foreach (var node in cluster.Reports.Values.Select(report => new NodeId(report.Node)))
         {
             var answer = await context.Process.AskNodeAsync(group, node, news, context.Inquiries.Timeout).ConfigureAwait(false);
             if (answer is null) throw new NoAnswerException($"{node} does not answer. Repeat the recovery.");

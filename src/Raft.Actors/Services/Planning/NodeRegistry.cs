@@ -60,8 +60,7 @@ internal sealed class NodeRegistry(PlannerContext context)
 
     private IEnumerable<PlacementCommand?> NewsOf(ClusterStatus cluster, PlacementTable table) =>
     [
-        PlacementRules.SwitchDrainCheck(
-            table, cluster.Nodes.Select(node => cluster.Reports.GetValueOrDefault(node)?.ChecksDrains)),
+        PlacementRules.TurnOnDrainCheck(table),
         .. cluster.Nodes.Select(node => NewsOf(cluster, table.Find(node), node)),
     ];
 

@@ -82,7 +82,7 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
             }
             catch (RequestRefusedException e)
             {
-                throw new RequestRefusedException($"Group {group} can't be searched; it may run an earlier release. {e.Message}");
+                throw new RequestRefusedException($"Group {group} can't be searched. {e.Message}");
             }
         }
     };

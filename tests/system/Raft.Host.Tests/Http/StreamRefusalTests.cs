@@ -1,16 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Akka.Actor;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.Groups;
-using Raft.Actors.Membership;
 using Raft.Host.Api;
-using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;
@@ -81,24 +77,6 @@ public sealed class StreamRefusalTests(SharedNode shared) : IClassFixture<Shared
 
         Assert.EndsWith("RaftEndpointOptions.MaxWatches.", await Problems.DetailOf(refused, 503), StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(() => new RaftEndpointOptions { MaxWatches = 0 });
-    }
-
-    [Fact]
-    public async Task A_gateway_says_that_the_leader_runs_an_earlier_release_and_the_command_goes_on_to_a_node()
-    {
-        await using var node = await TestNode.StartAsync(overrides: "raft.watch-buffer-bytes = 100");
-        for (var i = 0; i < 10; i++) await node.PutAsync($"/api/kv/{i}", "x");
-        var source = await node.System.ActorSelection($"/user/{ChangeSource.Name}").ResolveOne(Patience);
-        await source.GracefulStop(Patience);
-        var gateway = new RaftGateway(node.System, new NodeDirectory(node.Group.Settings.Members));
-        await using var front = await TestNode.StartAsync(served: _ => gateway);
-        await Assert.ThrowsAsync<NotSupportedException>(() => gateway.GetChangesAsync(Patience));
-
-        using var refused = await front.Http.GetAsync("/api/changes");
-        var watch = await CommandLine.RunAsync([], ["kv", "watch", "--after", "1", "--node", $"{front.Url},{node.Url}"]);
-
-        Assert.Contains("n1, runs an earlier release", await Problems.DetailOf(refused, 501), StringComparison.Ordinal);
-        Assert.Contains("no longer has all changes", watch.EndedWith(1).Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,12 +4,9 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Slots;
 
-/// <summary>How a client learns where a slot has gone, also in a rolling upgrade.</summary>
+/// <summary>How a client learns where a slot has gone.</summary>
 public sealed class RedirectTests
 {
-    private const string OfEarlierRelease = "The actors are now spread over further groups, which this client can't reach: "
-        + "upgrade it, or turn placement on. Route: CgIQBQ==";
-
     private static readonly Redirect Moved = new() { Next = new SlotMove { Target = 5 } };
 
     [Fact]
@@ -18,14 +15,8 @@ public sealed class RedirectTests
         sent => Assert.Equal(sent, Redirects.Of(new RequestRefusedException("Other.") { Redirect = Send(sent).Field })));
 
     [Fact]
-    public void A_client_of_a8431fab_gets_the_text_that_it_follows() => Assert.Equal(OfEarlierRelease, Send(Moved).Reason);
-
-    [Fact]
-    public void The_text_of_a_leader_of_a8431fab_is_a_redirect_and_no_other_is()
-    {
-        Assert.Equal(Moved, Redirects.Of(new RequestRefusedException(OfEarlierRelease)));
+    public void A_refusal_without_the_field_is_no_redirect() =>
         Assert.Null(Redirects.Of(new RequestRefusedException(Redirects.Sentence)));
-    }
 
     private static (string Reason, byte[] Field) Send(Redirect redirect)
     {

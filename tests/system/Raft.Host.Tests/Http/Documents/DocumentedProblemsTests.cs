@@ -130,7 +130,7 @@ public sealed class DocumentedProblemsTests
         [("transferLeadership", 504)] = "a node must die in the middle of a transfer; LeadershipRoutesTests has the answer",
         [("keepLeaseAlive", 504)] = "a new leader must answer the query, and die before it answers the command",
         [("healAllFaults", 409)] = "the port or the journal of a crashed node must be taken by somebody else",
-        [("followChanges", 501)] = "a gateway must answer; StreamRefusalTests has the answer",
+        [("followChanges", 501)] = "the group must be placed on other processes",
         [("followMotion", 503)] = "so many readers must be there; EventStreamTests has the answer",
         [("followEvents", 503)] = "so many readers must be there; EventStreamTests has the answer",
     };

@@ -155,19 +155,14 @@ public sealed class ProposalQueueTests
         Assert.InRange(sizes.Count, 2, 1 + (int)(2 * sizes.Sum() / Roomy.MaxAppendBytes));
     }
 
-    /// <summary>An earlier version would refuse the entry, and stay behind.</summary>
     [Fact]
-    public void Sessions_have_a_salt_as_soon_as_every_node_that_answers_can_read_it()
+    public void Sessions_have_a_salt()
     {
-        var state = State(lastIndex: 10, Settings);
-        var leader = QueueOf(state, Settings);
-        var opening = new Proposal(1, default) { Kind = EntryKind.OpenSession };
-        leader.TryEnqueue(opening, _ann);
-        Assert.Equal(EntryKind.OpenSession, Assert.Single(leader.DrainBatch(new LogIndex(11), TimeSpan.Zero)).Kind);
+        var leader = QueueOf(State(lastIndex: 10, Settings), Settings);
 
-        foreach (var progress in state.Followers.Values) progress.ReportsFeatures = true;
-        leader.TryEnqueue(opening, _ann);
-        Assert.Equal(EntryKind.OpenSaltedSession, Assert.Single(leader.DrainBatch(new LogIndex(12), TimeSpan.Zero)).Kind);
+        leader.TryEnqueue(new Proposal(1, default) { Kind = EntryKind.OpenSession }, _ann);
+
+        Assert.Equal(EntryKind.OpenSaltedSession, Assert.Single(leader.DrainBatch(new LogIndex(11), TimeSpan.Zero)).Kind);
     }
 
     /// <summary>Hazard 20: a reply that goes to the client of another entry.</summary>

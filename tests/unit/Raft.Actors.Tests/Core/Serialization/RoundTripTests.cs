@@ -45,14 +45,11 @@ public sealed class RoundTripTests
     }
 
     [Fact]
-    public void A_refusal_keeps_its_code_and_gets_one_if_an_earlier_release_refuses_a_used_key()
+    public void A_refusal_keeps_its_code()
     {
-        var former = new RequestRefused(1, "The idempotency key 'a' was used for another command; use a new key.");
         ClientReply[] coded = [new RequestRefused(2, "No.") { Code = "a" }, new ReadOnly(3, "Later.") { Code = "b" }];
 
-        var read = Assert.IsType<ClientReplies>(Bytes.RoundTrip(new ClientReplies([former, .. coded])));
-
-        Assert.Equal([former with { Code = RefusalCodes.KeyIsUsed }, .. coded], read.Replies);
+        Assert.Equal(coded, Assert.IsType<ClientReplies>(Bytes.RoundTrip(new ClientReplies(coded))).Replies);
     }
 
     [Fact]

@@ -59,14 +59,6 @@ public sealed class CurrentBackupTests
         Assert.StartsWith("n1 has the state up to index 7, and the leader up to 8.", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_leader_of_an_earlier_release_confirms_a_backup_although_its_state_machine_rejects_the_barrier()
-    {
-        await using var earlier = new OneLeader(id => new RequestRefused(id, "The state machine could not answer the query."));
-
-        Assert.Equal(Last.Index, (await earlier.Gateway.OpenCurrentBackupAsync(TestHost.Patience)).Index);
-    }
-
     private static RaftGroup GroupOf(IHost host) => host.Services.GetRequiredService<RaftGroups>().GetGroup();
 
     private static IHost Service(string node, string[] members) => TestHost.Build(akka => akka.WithRaft<TextMachine>(

@@ -128,7 +128,7 @@ internal sealed class DamagedService : IPlacedProcess, IRaftClient
     public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult(Live.Contains(node.Value)
         ? new ProcessReport(node.Value, Describe(), [new(Group.Value)])
         {
-            ChecksDrains = !IsOfEarlierRelease,
+            NotesRecoveries = !IsOfEarlierRelease,
             Recovered = Recovered,
         }
         : null);

@@ -26,24 +26,20 @@ public sealed class PlacementRulesTests
         Assert.Equal(why, PlacementRules.WhyNot(Table, Entry, Placed with { Version = version, Move = new("g", "a", to, "") }));
 
     [Fact]
-    public void A_drain_that_leaves_too_few_is_refused_only_if_every_member_would_refuse_it()
+    public void A_drain_that_leaves_too_few_is_refused_once_the_log_has_turned_the_check_on()
     {
         static (PlacementTable? Next, string? Refused) Drain(PlacementTable table, string node, int needed = 2) =>
             PlacementRules.Change(table, new() { Drain = new(node, IsDrained: true) { Needed = needed } }, [], index: 9);
-        var first = Drain(Switch(Table, true, true), "a").Next!;
+        var first = Drain(Checked, "a").Next!;
 
         Assert.StartsWith("d was not drained: a group needs 2 processes, and 1 would be left.", Drain(first, "d").Refused);
         Assert.Null(Drain(first, "a", needed: 3).Refused);
         Assert.Null(Drain(first, "d", needed: 0).Refused);
-        Assert.Null(Drain(Switch(first, true, false), "d").Refused);
+        Assert.Null(Drain(Drain(Table, "a").Next!, "d").Refused);
     }
 
     [Fact]
-    public void A_silent_member_turns_the_check_of_drains_neither_on_nor_off()
-    {
-        Assert.Null(PlacementRules.SwitchDrainCheck(Table, [true, null]));
-        Assert.Null(PlacementRules.SwitchDrainCheck(Switch(Table, true, true), [true, null]));
-    }
+    public void The_check_of_drains_is_turned_on_once() => Assert.Null(PlacementRules.TurnOnDrainCheck(Checked));
 
     [Fact]
     public void A_process_is_forgotten_only_without_replicas_and_its_news_do_not_end_its_drain()
@@ -84,6 +80,6 @@ public sealed class PlacementRulesTests
     public void A_process_is_full_with_less_than_a_tenth_and_less_than_10_GiB_free(long free, long total, bool isFull) =>
         Assert.Equal(isFull, NodeCapacity.IsShort(free << 30, total << 30, minFree: 0.1));
 
-    private static PlacementTable Switch(PlacementTable table, params bool?[] members) =>
-        PlacementRules.Change(table, PlacementRules.SwitchDrainCheck(table, members)!, [], index: 8).Next!;
+    private static PlacementTable Checked =>
+        PlacementRules.Change(Table, PlacementRules.TurnOnDrainCheck(Table)!, [], index: 8).Next!;
 }
