@@ -29,15 +29,10 @@ internal static partial class ActorLog
     [LoggerMessage(
         5,
         LogLevel.Warning,
-        "The actors of {Group} run as in release 0.2 until these members answer with this release, or are removed: {Members}",
+        "The actors of {Group} are from release 0.2, and take no commands until their replicas are compared. Start or remove the "
+        + "members that are down.",
         EventName = "SwitchWaits")]
-    public static partial void UpgradeWaits(ILogger log, string group, IReadOnlyList<string> members);
-
-    [LoggerMessage(
-        6,
-        LogLevel.Warning,
-        "A command of {Group} has lost data, and will fail after the switch. Mend this before you upgrade the last node. {Why}")]
-    public static partial void WouldFail(ILogger log, string group, string why);
+    public static partial void UpgradeWaits(ILogger log, string group);
 
     [LoggerMessage(
         8,

@@ -11,10 +11,6 @@ internal sealed record KindsAnswer(
     IReadOnlyList<BusyActorAnswer> Busiest,
     [property: Description("The nodes whose processes have reported their calls.")] IReadOnlyList<string> Processes)
 {
-    [Description("The groups whose upgrade from release 0.2 is not over in this process; absent if there are none.")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<UnswitchedGroupAnswer>? Unswitched { get; init; }
-
     [Description("A sentence for each stored type that the build would misread, and so leaves alone; absent if there are none.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Misread { get; init; }
@@ -26,18 +22,10 @@ internal sealed record KindsAnswer(
     public static KindsAnswer Of(ActorsOverview overview) =>
         new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes)
         {
-            Unswitched = overview.Unswitched.Count == 0
-                ? null
-                : [.. overview.Unswitched.Select(group => new UnswitchedGroupAnswer(group.Key, group.Value))],
             Misread = overview.Misread.Count == 0 ? null : overview.Misread,
             SilentGroups = overview.SilentGroups.Count == 0 ? null : overview.SilentGroups,
         };
 }
-
-/// <summary>A group in which every node still runs the handlers.</summary>
-internal sealed record UnswitchedGroupAnswer(
-    string Group,
-    [property: Description("The members that hold it up; empty unless this process leads it.")] IReadOnlyList<string> WaitsFor);
 
 /// <summary>A kind of replicated actors.</summary>
 internal sealed record KindAnswer(

@@ -32,12 +32,6 @@ internal static class KindsText
             Row(kind.Kind, "commands", kind.Commands), Row(kind.Kind, "queries", kind.Queries),
         ]));
         output.WriteLine($"since the start of {string.Join(", ", answer.Processes)}");
-        foreach (var (group, members) in answer.Unswitched ?? [])
-        {
-            var why = members.Count == 0 ? "its leader knows for whom it waits" : $"it waits for {string.Join(", ", members)}";
-            output.WriteLine(Terminal.Printable($"{group} has not switched from release 0.2: {why}"));
-        }
-
         WriteTrouble(output, answer);
         StatesText.WriteDerived(output, answer.Kinds);
         if (answer.Busiest.Count == 0) return;

@@ -91,8 +91,6 @@ public sealed class ActorInspector
             ],
             [.. processes.Select(process => process.Node).Order(StringComparer.Ordinal)])
         {
-            Unswitched = groups.Index().Where(group => !group.Item.LogsDecisions).ToDictionary(
-                group => names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
             Misread = [.. groups.SelectMany(group => group.Misread).Distinct().Order(StringComparer.Ordinal)],
             AwaitingUpgrade = [.. names.Where((_, group) => groups[group].Format < Formats.Latest)],
             SilentGroups = silent,

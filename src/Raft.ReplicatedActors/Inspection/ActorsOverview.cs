@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Inspection;
@@ -10,13 +9,6 @@ namespace Raft.ReplicatedActors.Inspection;
 public sealed record ActorsOverview(
     IReadOnlyList<KindOverview> Kinds, IReadOnlyList<BusyActor> Busiest, IReadOnlyList<string> Processes)
 {
-    /// <summary>
-    /// The groups in which this process's node still runs every handler, because their upgrade from release 0.2 is not over. If
-    /// the node leads a group, the value has the members that hold it up.
-    /// </summary>
-    public IReadOnlyDictionary<string, IReadOnlyList<string>> Unswitched { get; init; } =
-        ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;
-
     /// <summary>
     /// The stored states, messages and events that the build of the answering process would misread, and therefore leaves alone.
     /// Each is a sentence with the type, the member and the remedy.

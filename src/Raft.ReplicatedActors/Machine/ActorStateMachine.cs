@@ -62,10 +62,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
                 OnFinished = () => _term?.Moves.OnFinished(),
             },
         };
-        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
-        {
-            OnWouldFail = _host.OnWouldFail,
-        };
+        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure);
     }
 
     /// <inheritdoc cref="ActorStore.OnGroups"/>
@@ -190,8 +187,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         IMessage answer = parsed.QueryCase switch
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
-            ActorQuery.QueryOneofCase.Overview =>
-                reports.Overview(_term?.Upgrade.WaitsFor ?? [], _node?.Shapes.Misread ?? [], DescribeIndexes()),
+            ActorQuery.QueryOneofCase.Overview => reports.Overview(_node?.Shapes.Misread ?? [], DescribeIndexes()),
             ActorQuery.QueryOneofCase.Projection => _store.Projections.Of(parsed.Projection),
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
             ActorQuery.QueryOneofCase.Waits => _term?.WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)) ?? new(),

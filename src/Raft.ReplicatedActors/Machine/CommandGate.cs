@@ -12,8 +12,8 @@ using Raft.ReplicatedActors.Upgrades;
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>
-/// Sorts the commands that a leader gets. Until the version upgrade it passes them to the log, and from there on to their actors.
-/// It holds them while the group changes its format or its version. Used on the turn, for one term.
+/// Sorts the commands that a leader gets, and passes them on to their actors. It holds them while the group changes its format or
+/// its version. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
@@ -59,7 +59,6 @@ internal sealed class CommandGate(
             (parsed.Call.ShapeId, parsed.Call.Shape, parsed.Call.Request) = (beside.ShapeId, beside.Shape, beside.Request);
         upgrade.Review(parsed);
         if (IsHolding) _held.Enqueue(command);
-        else if (!store.LogsDecisions) AcceptBeforeUpgrade(command, parsed);
         else if (AwaitsFormat(parsed.Call)) command.Overload();
         else if (parsed.Groups != store.Groups) command.Pass();
         else Dispatch(command, parsed);
@@ -157,30 +156,6 @@ internal sealed class CommandGate(
         else command.Refuse("The group keeps no failed messages until all its members run this release.");
     }
 
-    /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>
-    private void AcceptBeforeUpgrade(IPendingCommand command, ActorCommand parsed)
-    {
-        var call = parsed.Call;
-        var isAsynchronous = call is not null
-            && catalog.FindHandler(call, isCommand: true, int.MaxValue)
-                is { Handler.IsAsynchronous: true } or { Kind.Factory.Hooks.HasActivation: true };
-        if (parsed.Move is { } step) moves.OnStep(command, step);
-        else if (AwaitsFormat(call) || call?.Caller is not null) command.Overload();
-        else if ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0) command.Overload();
-        else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
-        else if (HasVersions(call)) command.Refuse(ShapeRecorder.NoVersionsYet(call!.Kind));
-        else if (call is not null && store.Received.HasFromFormerCluster(call)) Ignore(command);
-        else
-        {
-            upgrade.OnCommandPassed();
-            command.Pass();
-        }
-    }
-
-    /// <summary>A node of release 0.2 would handle the message again, so the log gets a command that does nothing.</summary>
-    private void Ignore(IPendingCommand command) =>
-        command.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Start = new Empty() }.ToByteArray());
-
     /// <summary>The version is raised in one group after the other. One that has it may send a new command already.</summary>
     private void RaiseVersionFor(IPendingCommand command, int version)
     {
@@ -196,8 +171,6 @@ internal sealed class CommandGate(
         && catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
         && CallHold.CanCall(handler);
 
-    private bool AwaitsFormat(Call? call) => upgrade.AwaitsFormat && HasVersions(call);
-
-    private bool HasVersions(Call? call) => call is not null && catalog.Find(call.Kind) is { } kind
+    private bool AwaitsFormat(Call? call) => upgrade.AwaitsFormat && call is not null && catalog.Find(call.Kind) is { } kind
         && catalog.Shapes.StatesOf(kind).Current.Version > 1;
 }

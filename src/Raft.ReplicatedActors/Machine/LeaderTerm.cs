@@ -16,6 +16,7 @@ internal sealed class LeaderTerm
 {
     private readonly ActorStore _store;
     private readonly HandlerScheduler _scheduler;
+    private readonly LeaderUpgrade _upgrade;
     private readonly Sweeper _sweeper;
     private volatile bool _isOver;
 
@@ -24,14 +25,12 @@ internal sealed class LeaderTerm
         (_store, _scheduler) = (store, scheduler);
         Sequencer = new CommandSequencer(scheduler, store, () => slots.AreRepaired(leader.Cluster), leader, maxIdle);
         Moves = new LeaderMoves(store, leader, Sequencer, scheduler);
-        Upgrade = new LeaderUpgrade(store, leader, Sequencer, scheduler);
-        Gate = new CommandGate(store, leader, scheduler.Catalog, Sequencer, Moves, Upgrade);
+        _upgrade = new LeaderUpgrade(store, leader, Sequencer, scheduler);
+        Gate = new CommandGate(store, leader, scheduler.Catalog, Sequencer, Moves, _upgrade);
         Resync = new LeaderResync(store, leader, Sequencer, scheduler.Turns);
         Indexes = new IndexBuilder(store, Sequencer, scheduler);
         _sweeper = new Sweeper(store, Sequencer, scheduler, Indexes);
     }
-
-    public LeaderUpgrade Upgrade { get; }
 
     public CommandSequencer Sequencer { get; }
 
@@ -97,7 +96,7 @@ internal sealed class LeaderTerm
         _sweeper.End();
         Sequencer.End();
         Gate.End();
-        Upgrade.End();
+        _upgrade.End();
         Resync.End();
         Moves.End();
         _scheduler.Host.Hold.OnTermEnded();

@@ -118,9 +118,7 @@ internal sealed class LeaderMoves(
         Host is not { Group: not null, SendHandoff: not null } ? "The process of its leader does not have placement turned on."
         : store.Slots.IsPrepared ? null
         : step.Prepare is null ? "It does not take part in moves yet."
-        : !store.LogsDecisions || store.ResyncFrom is not null ? "Its upgrade from release 0.2 is not over."
-        : !leader.Members.Common.Has(Features.Moves)
-            ? "Some of its members run an earlier release, or have not answered its leader."
+        : store.ResyncFrom is not null ? "Its upgrade from release 0.2 is not over."
         : null;
 
     /// <summary>The entry changes a group once. Earlier releases stop at it, as they do at the version upgrade.</summary>
@@ -207,7 +205,7 @@ internal sealed class LeaderMoves(
     /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
     private string? ObstacleOf(BeginHandoff request, SlotRange slots) =>
         request.Target <= Host.Group || request.Target < store.Groups ? "Slots move only to an added group with a higher number."
-        : request.TargetFormat < Math.Max(store.Format, Math.Min(leader.Members.Common.Version, Host.LatestFormat))
+        : request.TargetFormat < Math.Max(store.Format, Math.Min(leader.Members.Format, Host.LatestFormat))
             ? "Some members of the target run an earlier release, or have not answered its leader."
         : sequencer.IsDrill ? "The service is a drill, and a new group would not be one."
         : store.Groups != scheduler.Catalog.Groups ? "The process of its leader has another number of Groups."

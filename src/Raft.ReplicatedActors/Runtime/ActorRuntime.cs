@@ -119,7 +119,6 @@ internal sealed class ActorRuntime : ISetHost
             OnKept = NewKeptReport(name),
             OnInboxes = counts => _process.Inboxes.OnCounted(name, counts),
             LatestFormat = _actors.LatestFormat,
-            OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, name, why)),
             OnLateWork = late => _process.OnLateWork(late, name),
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client.OfHandlers),

@@ -12,14 +12,13 @@ internal sealed class GroupReports(ActorStore store)
     private const int MaxCommands = 20;
 
     /// <summary>Returns the kinds of actors, and the actors with the most commands in the last minute.</summary>
-    /// <param name="waitsFor">The members that hold up the upgrade to decisions, if this node leads.</param>
     /// <param name="misread">Why this build can't use some of the data.</param>
     /// <param name="indexes">The indexes of this build.</param>
-    public GroupOverview Overview(IEnumerable<string> waitsFor, IEnumerable<string> misread, IEnumerable<IndexInGroup> indexes)
+    public GroupOverview Overview(IEnumerable<string> misread, IEnumerable<IndexInGroup> indexes)
     {
         var commands = store.Recent.PerMinute();
         var byKind = commands.ToLookup(actor => ActorKey.Parse(actor.Key).Kind, actor => actor.Value);
-        var overview = new GroupOverview { LogsDecisions = store.LogsDecisions, Format = store.Format, WaitsFor = { waitsFor } };
+        var overview = new GroupOverview { LogsDecisions = store.LogsDecisions, Format = store.Format };
         overview.Inboxes.Add(store.Inboxes.Counts);
         overview.Misread.Add(misread);
         overview.Indexes.Add(indexes);

@@ -10,8 +10,8 @@ namespace Raft.ReplicatedActors.Upgrades;
 
 /// <summary>
 /// Brings a group to the newest format that all its members apply (docs/design/upgrades.md). The first step is the version
-/// upgrade from commands to decisions. A decision gives the leader's copy of an actor to all replicas, so while those may differ,
-/// they are compared first. Used on the turn, for one term.
+/// upgrade from commands to decisions, before which the group takes no command. A decision gives the leader's copy of an actor to
+/// all replicas, so while those may differ, they are compared first. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
@@ -20,44 +20,26 @@ namespace Raft.ReplicatedActors.Upgrades;
 internal sealed class LeaderUpgrade(
     ActorStore store, IDecidingLeader leader, CommandSequencer sequencer, HandlerScheduler scheduler)
 {
-    /// <summary>The time that members have to answer a new leader before it says that it waits for them.</summary>
+    /// <summary>The time that members have to answer a new leader.</summary>
     public static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan MaxComparisonTime = TimeSpan.FromMinutes(5);
 
     private readonly TimeSpan _began = scheduler.Turns.Now;
-    private Appended _appended;
+    private bool _hasAppendedUpgrade;
     private int _appendedFormat;
     private bool _hasReviewedShapes;
-    private IDisposable? _report;
     private IDisposable? _comparison;
     private TimeSpan _comparisonTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The furthest entry that this leader has appended. It takes effect only when it is applied.</summary>
-    private enum Appended
-    {
-        Nothing,
-
-        /// <summary>A command for all replicas to run, so that an empty group no longer counts as new.</summary>
-        Command,
-
-        VersionUpgrade,
-
-        Format,
-    }
-
-    /// <summary>The members that hold up the version upgrade.</summary>
-    public IReadOnlyList<string> WaitsFor =>
-        store.LogsDecisions ? [] : [.. leader.Members.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
-
     /// <summary>Whether commands must wait for an entry of the upgrade, or for a comparison.</summary>
-    public bool HoldsCommands => (_appended == Appended.VersionUpgrade && !store.LogsDecisions) || AwaitsComparison;
+    public bool HoldsCommands => !store.LogsDecisions || AwaitsComparison;
 
     /// <summary>Whether the members of a new group are about to say that they can store the version of a state.</summary>
     public bool AwaitsFormat => !sequencer.RecordsShapes && scheduler.Turns.Now - _began < ReportDelay;
 
     /// <summary>The newest format that all members apply.</summary>
-    private int Format => Math.Min(leader.Members.Common.Version, scheduler.Host.LatestFormat);
+    private int Format => Math.Min(leader.Members.Format, scheduler.Host.LatestFormat);
 
     private bool AwaitsComparison => store.ResyncFrom is not null && !leader.Members.ConfirmState;
 
@@ -67,36 +49,27 @@ internal sealed class LeaderUpgrade(
     {
         if (AwaitsComparison) Compare();
         if (store.LogsDecisions) RaiseFormat();
-        else if (_appended < Appended.VersionUpgrade) ReviewVersionUpgrade(first);
+        else if (!_hasAppendedUpgrade) ReviewVersionUpgrade(first);
         if (!_hasReviewedShapes && (_hasReviewedShapes = sequencer.RecordsShapes))
             ShapeRecorder.Review(store, scheduler.Catalog, sequencer);
     }
 
-    /// <summary>The leader has passed a command to the log before the version upgrade.</summary>
-    public void OnCommandPassed() => _appended = Appended.Command;
-
     /// <summary>The term is over.</summary>
-    public void End()
-    {
-        _report?.Dispose();
-        _comparison?.Dispose();
-    }
+    public void End() => _comparison?.Dispose();
 
     private void ReviewVersionUpgrade(ActorCommand? first)
     {
         if (store.Version == 0)
         {
-            if (first is not null && _appended == Appended.Nothing && leader.Members.Readers != DecisionReaders.SomeCannot)
-                AppendVersionUpgrade(first.Groups, first.Version, Format);
+            if (first is not null) AppendVersionUpgrade(first.Groups, first.Version, Format);
         }
-        else if (leader.Members.Readers != DecisionReaders.All) _report ??= scheduler.Turns.Schedule(ReportDelay, Report);
         else if (!leader.Members.ConfirmState) Compare();
         else AppendVersionUpgrade(store.Groups, store.Version, format: 0);
     }
 
     private void AppendVersionUpgrade(int groups, int version, int format)
     {
-        _appended = Appended.VersionUpgrade;
+        _hasAppendedUpgrade = true;
         var entry = StopOfEarlierReleases(groups, format);
         entry.VersionUpgrade = new VersionUpgrade { Version = version };
         leader.Append(entry.ToByteArray());
@@ -105,7 +78,7 @@ internal sealed class LeaderUpgrade(
     private void RaiseFormat()
     {
         if (Math.Max(_appendedFormat, store.Format) >= Format) return;
-        (_appended, _appendedFormat) = (Appended.Format, Format);
+        _appendedFormat = Format;
         leader.Append(StopOfEarlierReleases(store.Groups, Format).ToByteArray());
     }
 
@@ -123,13 +96,10 @@ internal sealed class LeaderUpgrade(
         _comparison = scheduler.Turns.Schedule(_comparisonTime, () =>
         {
             _comparison = null;
+            if (HoldsCommands && scheduler.Turns.Now - _began >= ReportDelay)
+                ActorLog.UpgradeWaits(scheduler.Host.Log, scheduler.Host.Name);
             Review(first: null);
         });
         if (_comparisonTime < MaxComparisonTime) _comparisonTime *= 2;
-    }
-
-    private void Report()
-    {
-        if (WaitsFor.Count > 0) ActorLog.UpgradeWaits(scheduler.Host.Log, scheduler.Host.Name, WaitsFor);
     }
 }

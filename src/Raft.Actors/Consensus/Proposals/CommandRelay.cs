@@ -47,7 +47,7 @@ internal sealed class CommandRelay
     {
         var isConfirmed = _members.ConfirmState || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
         var members = _gate.Reports() with { ConfirmState = isConfirmed };
-        if (members.IsSameAs(_members)) return;
+        if (members == _members) return;
         _members = members;
         _machine.TellAdapter(members);
     }

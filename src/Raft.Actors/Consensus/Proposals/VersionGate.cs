@@ -36,18 +36,13 @@ internal sealed class VersionGate(
     /// <summary>Sums up the features for a state machine that decides, which chooses by itself when to use them.</summary>
     public MemberReports Reports()
     {
-        var (common, readers, nonReaders) = (machine.Features, DecisionReaders.All, Array.Empty<NodeId>());
-        foreach (var (member, progress) in leader.Followers)
+        var format = machine.Features.Version;
+        foreach (var (_, progress) in leader.Followers)
         {
-            if (progress.Removed is not null) continue;
-            common = common.Intersect(progress.Features ?? default);
-            if (progress.Features?.Has(Features.Decisions) == true) continue;
-            nonReaders = [.. nonReaders, member];
-            if (progress.Features is not null) readers = DecisionReaders.SomeCannot;
-            else if (readers == DecisionReaders.All) readers = DecisionReaders.Unknown;
+            if (progress.Removed is null) format = Math.Min(format, progress.Features?.Version ?? 0);
         }
 
-        return new MemberReports(common, readers, nonReaders);
+        return new MemberReports(format);
     }
 
     /// <summary>

@@ -6,8 +6,6 @@ namespace Raft.Actors.Protocol;
 internal readonly record struct FeatureSet(Features Flags, int Version)
 {
     public bool Has(Features features) => (Flags & features) == features;
-
-    public FeatureSet Intersect(FeatureSet other) => new(Flags & other.Flags, Math.Min(Version, other.Version));
 }
 
 [Flags]
@@ -15,7 +13,7 @@ internal enum Features
 {
     None = 0,
 
-    /// <summary>Decisions in place of commands.</summary>
+    /// <summary>Decisions in place of commands. Only a leader of release 0.5 asks for it, and for the next.</summary>
     Decisions = 1,
 
     /// <summary>The entries that move actors to another group.</summary>

@@ -60,8 +60,7 @@ internal sealed class DeduplicatingLeader(
 
     public void OnReports(MemberReports members)
     {
-        var isNews = Members.Readers != members.Readers || Members.ConfirmState != members.ConfirmState
-            || Members.Common.Version != members.Common.Version;
+        var isNews = Members != members;
         Members = members;
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }

@@ -44,25 +44,6 @@ internal interface IDecidingLeader
 }
 
 /// <summary>What the members have told the leader in this term.</summary>
-/// <param name="Common">The features that all of them have reported.</param>
-/// <param name="Readers">Whether they can read decisions.</param>
-/// <param name="NonReaders">Those that can't, or have not said so.</param>
+/// <param name="Format">The newest format that all of them have said they can apply; 0 while one has not answered.</param>
 /// <param name="ConfirmState">Whether they have compared their states, and no majority differs from the leader.</param>
-internal sealed record MemberReports(FeatureSet Common, DecisionReaders Readers, NodeId[] NonReaders, bool ConfirmState = false)
-{
-    public bool IsSameAs(MemberReports other) =>
-        NonReaders.SequenceEqual(other.NonReaders) && this == other with { NonReaders = NonReaders };
-}
-
-/// <summary>Which voters and learners run a release that reads decisions, by their answers to the leader.</summary>
-internal enum DecisionReaders
-{
-    /// <summary>Some have not answered in this term, and all others can.</summary>
-    Unknown,
-
-    /// <summary>At least one runs an earlier release.</summary>
-    SomeCannot,
-
-    /// <summary>All can.</summary>
-    All,
-}
+internal sealed record MemberReports(int Format, bool ConfirmState = false);

@@ -39,9 +39,6 @@ internal sealed record ActorHost
     /// <summary>The newest format that the process says it applies. A simulation lowers it for an earlier release.</summary>
     public int LatestFormat { get; init; } = Formats.Latest;
 
-    /// <summary>Learns why commands that succeed before the version upgrade will fail after it.</summary>
-    public Action<string> OnWouldFail { get; init; } = _ => { };
-
     /// <summary>Learns of work that has outlived its handler and used the actor; on any thread.</summary>
     public Action<Exception> OnLateWork { get; init; } = _ => { };
 

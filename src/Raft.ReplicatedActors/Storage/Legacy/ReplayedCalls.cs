@@ -20,9 +20,6 @@ internal sealed class ReplayedCalls(
 {
     private readonly ActiveActors _active = new(maxActive, instance => _ = instance.EndAsync(onFailure));
 
-    /// <summary>Learns why a command that has succeeded would fail after the version upgrade.</summary>
-    public required Action<string> OnWouldFail { get; init; }
-
     /// <exception cref="InvalidOperationException">The handler is asynchronous; a refusal would undo its past work.</exception>
     public Outcome Handle(CommandContext context, Call call, bool isSkipped)
     {
@@ -54,7 +51,6 @@ internal sealed class ReplayedCalls(
                 var result = handler.Handle(catalog.LegacyCodec, actor, call.Message.Memory, work.Context);
                 if (work.End(actor.Save(catalog.LegacyCodec)) is { } kept) store.Actors.Set(kind.Name, key, kept);
                 else store.Actors.Remove(kind.Name, key);
-                Rehearse(actor);
                 return result;
             });
         if (store.Actors.Find(key) is null) _active.Forget(key);
@@ -79,20 +75,6 @@ internal sealed class ReplayedCalls(
 
     /// <summary>Ends all objects.</summary>
     public void Clear() => _active.Clear();
-
-    /// <summary>Stores an actor as a leader will, so that the operator learns what is lost while there is a way back.</summary>
-    private void Rehearse(ReplicatedActor actor)
-    {
-        try
-        {
-            actor.Save(catalog.Codec);
-        }
-        catch (Exception e)
-        {
-            // The user's code may throw anything, and nodes of release 0.2 don't run this.
-            OnWouldFail(e.Message);
-        }
-    }
 
     /// <summary>Runs a handler. If it throws, the actor is read from its bytes the next time.</summary>
     private Outcome Run(

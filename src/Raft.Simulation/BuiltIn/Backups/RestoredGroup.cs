@@ -52,8 +52,7 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public long MaxOutboxBytes => 0;
 
-    public MemberReports Members { get; } =
-        new(new FeatureSet(Features.Decisions | Features.Moves, int.MaxValue), DecisionReaders.All, [], ConfirmState: true);
+    public MemberReports Members { get; } = new(Format: int.MaxValue, ConfirmState: true);
 
     public int MaxCommandBytes => int.MaxValue;
 

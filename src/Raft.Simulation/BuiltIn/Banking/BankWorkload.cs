@@ -53,8 +53,6 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
 
     protected Audit Audit => _audit;
 
-    protected Rollout Rollout => _rollout;
-
     /// <summary>Whether subscribers ask this group for the events of its first actors.</summary>
     protected virtual bool HasSubscribers => true;
 
@@ -75,17 +73,8 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
         {
             if (Catalog.GroupOf(kind, name) != group.Number || !HasSubscribers || !random.Chance(Watched)) continue;
-            _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit, () => _rollout.LogsDecisions));
+            _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit));
         }
-    }
-
-    /// <inheritdoc/>
-    public override IStateMachine CreateStateMachine(NodeMachine node)
-    {
-        var machine = (ActorStateMachine)base.CreateStateMachine(node);
-        return _rollout.Of(node.Host.Process!) == Deployment.Earlier
-            ? new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the version upgrade to decisions"))
-            : machine;
     }
 
     /// <inheritdoc/>
@@ -163,13 +152,9 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
             });
 
     /// <inheritdoc/>
-    protected override ActorStateMachine MachineOf(IStateMachine machine) =>
-        (machine as EarlierRelease)?.Actors ?? base.MachineOf(machine);
-
-    /// <inheritdoc/>
     protected override void OnCommitted(CommandContext context, ActorStateMachine machine)
     {
-        _rollout.OnCommitted(Group, context.Index, machine.LogsDecisions);
+        _rollout.OnCommitted(Group);
         List<(string Key, Trail State)> changed = [];
         foreach (var (key, record) in machine.Actors)
         {
@@ -199,7 +184,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     /// <remarks>The query of a journal comes twice, so that the second one may get the objects of the first.</remarks>
     protected ActorCall NextCall(Random random)
     {
-        var call = _repeated ?? (_rollout.LogsDecisions ? _press.Next() : null) ?? NextCall(random, ++_first._commands);
+        var call = _repeated ?? _press.Next() ?? NextCall(random, ++_first._commands);
         _repeated = _repeated is null && call.Message is Look && call.Actor == typeof(Journal) ? call : null;
         return call;
     }
@@ -231,7 +216,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         var (name, other) = (Account.NameOf(random.Next(Accounts)), Account.NameOf(random.Next(Accounts)));
         var (journal, amount) = ($"j{random.Next(Journals) + 1}", random.Next(AccountState.Start));
         var length = random.Next(Group.Settings.MaxEntryBytes < LongestText ? LongestText : LongestText / 5);
-        return random.Next(_rollout.LogsDecisions ? 144 : 60) switch
+        return random.Next(144) switch
         {
             < 12 => ActorCall.To<Account, Receipt>(name, new Look()),
             < 20 => ActorCall.To<Account>(name, new SetMoneyAside(number, amount / 2)),

@@ -25,16 +25,15 @@ internal sealed class Subscriber : ClientMachine
     private readonly string _actor;
     private readonly IRaftCodec _codec;
     private readonly Audit _audit;
-    private readonly Func<bool> _mayAsk;
     private readonly SeededRandom _random;
     private EventCursor _cursor;
     private ClientRequest? _request;
     private int _count;
 
-    public Subscriber(SimulatedGroup group, string kind, string actor, IRaftCodec codec, Audit audit, Func<bool> mayAsk)
+    public Subscriber(SimulatedGroup group, string kind, string actor, IRaftCodec codec, Audit audit)
         : base(group, $"subscriber-of-{actor}", group.Clients[0].Number, firstContact: 0)
     {
-        (_kind, _actor, _codec, _audit, _mayAsk, _random) = (kind, actor, codec, audit, mayAsk, group.Random(Name));
+        (_kind, _actor, _codec, _audit, _random) = (kind, actor, codec, audit, group.Random(Name));
         _cursor = new EventCursor(kind, actor, EventPosition.Oldest);
         AskSoon();
     }
@@ -60,7 +59,7 @@ internal sealed class Subscriber : ClientMachine
         }
     }
 
-    private void AskSoon() => Group.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestPause), _mayAsk() ? Ask : AskSoon);
+    private void AskSoon() => Group.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestPause), Ask);
 
     private void Ask()
     {

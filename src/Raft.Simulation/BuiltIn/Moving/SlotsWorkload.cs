@@ -134,7 +134,7 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
         if (_growth.AnyProcess() is { } process)
         {
             if (Group.World.IsLoaded) _growth.Run(process, () => CallAsync(process));
-            foreach (var watch in _watches.Where(watch => Rollout.LogsDecisions && watch.Process is not { IsDead: false }))
+            foreach (var watch in _watches.Where(watch => watch.Process is not { IsDead: false }))
                 _growth.Run(watch.Process = process, () => WatchAsync(watch, process));
         }
 

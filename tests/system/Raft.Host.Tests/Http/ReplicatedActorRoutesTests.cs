@@ -1,12 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http.Documents;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Inspection;
 using Raft.Testing.Services;
 using Xunit;
 
@@ -98,24 +96,6 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         Assert.Matches("^Account zoe: 39 bytes, group bank-[01] at index [0-9]+, version 1\n{\n  \"Balance\": 3", account.Output);
         Assert.Matches("(?m)^reminder interest in 24 h$", account.Output);
         Assert.Equal("zoe", JsonDocument.Parse(json.Output).RootElement.GetProperty("name").GetString());
-    }
-
-    [Fact]
-    public async Task The_command_line_names_the_groups_that_have_not_switched_and_for_whom_they_wait()
-    {
-        var unswitched = new Dictionary<string, IReadOnlyList<string>> { ["bank-0"] = ["n2", "n3"], ["bank-1"] = [] };
-        var answer = KindsAnswer.Of(new ActorsOverview([], [], ["n1"]) { Unswitched = unswitched });
-        using var server = new StrangeServer(
-            "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n"
-            + JsonSerializer.Serialize(answer, JsonSerializerOptions.Web));
-
-        var printed = await CommandLine.ExpectAsync(ExitCode.Done, ["kinds", "--node", $"http://{server.Address}"]);
-
-        Assert.Contains(
-            "bank-0 has not switched from release 0.2: it waits for n2, n3\n"
-            + "bank-1 has not switched from release 0.2: its leader knows for whom it waits\n",
-            printed,
-            StringComparison.Ordinal);
     }
 
     [Fact]

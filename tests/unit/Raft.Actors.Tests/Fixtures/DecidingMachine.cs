@@ -32,6 +32,8 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
 
     public bool WantsSnapshot { get; set; }
 
+    public int LatestFormat => 3;
+
     public Capabilities Capabilities => new() { Waiting = new(TryBeginQuery, Attach, Detach) };
 
     public void Attach(IStateMachineTurns turns) => Turns = turns;
@@ -46,7 +48,7 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
         _calls.Enqueue($"begin after {texts.Applied.Count}");
     }
 
-    public void OnReadersChanged() => _calls.Enqueue($"{Leader.Members.Readers}");
+    public void OnReadersChanged() => _calls.Enqueue($"format {Leader.Members.Format}");
 
     public void EndTerm() => _calls.Enqueue("end");
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
-using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Hosting;
@@ -145,9 +144,9 @@ public sealed class DecisionTests : WorkerTests
     [Fact]
     public void A_command_does_not_build_on_a_deletion_that_may_not_be_applied()
     {
-        Node.Readers = DecisionReaders.SomeCannot;
+        Node.PassCommands();
         Now(Bank["ann"].AskAsync(new Deposit(100)));
-        (Node.Readers, Node.MembersFormat) = (DecisionReaders.All, 0);
+        Node.MembersFormat = 0;
         Node.FailOver();
         Node.HoldsCommits = true;
         _ = Bank["ann"].TellAsync(new Close());

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
@@ -59,12 +58,13 @@ public sealed class RepeatedMessageTests : WorkerTests
     }
 
     [Fact]
-    public void Before_the_upgrade_the_leader_keeps_a_message_that_comes_again_after_a_restore_out_of_the_log()
+    public void A_message_from_before_the_upgrade_that_comes_again_after_a_restore_is_not_handled_again()
     {
-        Node.Readers = DecisionReaders.SomeCannot;
+        Node.PassCommands();
         var message = AddOne();
 
         Deliver(message, Original, due: 10);
+        Node.FailOver();
         Deliver(message, Recovered, due: 10);
 
         Assert.Equal(1, CountOf("bob"));
@@ -75,7 +75,7 @@ public sealed class RepeatedMessageTests : WorkerTests
     [Fact]
     public void A_message_that_db5aba17_handled_twice_is_replayed_twice()
     {
-        Node.Readers = DecisionReaders.SomeCannot;
+        Node.PassCommands();
         var message = AddOne();
 
         Bank.Machine.Apply(new CommandContext(new LogIndex(1)), CommandOf(message, Original, due: 10));

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Raft.Actors.Deciding;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
@@ -18,15 +17,14 @@ public sealed class UpgradeTests : IDisposable
     private readonly List<(string Key, ActorRecord Record)> _replaced = [];
     private readonly Bank _old = new(options => options.Add<Jar>(), decides: true);
 
-    public UpgradeTests() => _old.Node.Readers = DecisionReaders.SomeCannot;
+    public UpgradeTests() => _old.Node.PassCommands();
 
     public void Dispose() => _old.Dispose();
 
     [Fact]
-    public void A_cache_in_a_field_is_named_before_the_upgrade_and_fails_its_command_after_it()
+    public void A_cache_in_a_field_is_replayed_and_fails_its_command_after_the_upgrade()
     {
         Tell("ann", new Cache());
-        Assert.StartsWith("would fail: Jar changed its field _cache", Assert.Single(_old.Warnings), StringComparison.Ordinal);
 
         Upgrade();
         _old.Restart();
@@ -38,18 +36,16 @@ public sealed class UpgradeTests : IDisposable
     [Fact]
     public void In_a_new_group_such_a_cache_fails_its_command()
     {
-        _old.Node.Readers = DecisionReaders.All;
+        _old.Node.FailOver();
 
         Assert.Contains("[NotStored]", FailureOf("ann", new Cache()), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_state_that_loses_data_is_named_before_the_upgrade_and_fails_its_command_only_after_it()
+    public void A_state_that_loses_data_is_replayed_and_fails_its_command_only_after_the_upgrade()
     {
         Tell("ann", new Put(1));
-        Assert.Empty(_old.Warnings);
         Tell("ann", new Hide());
-        Assert.StartsWith("would fail: JSON does not keep State.Any", Assert.Single(_old.Warnings), StringComparison.Ordinal);
 
         Upgrade();
 
@@ -101,7 +97,7 @@ public sealed class UpgradeTests : IDisposable
     }
 
     [Fact]
-    public void A_leader_that_the_replicas_have_not_confirmed_serves_as_before_and_asks_again_instead_of_upgrading()
+    public void A_leader_that_the_replicas_have_not_confirmed_holds_commands_and_asks_again_instead_of_upgrading()
     {
         Tell("ann", new Put(1));
         _old.Node.IsConfirmed = false;
@@ -109,13 +105,14 @@ public sealed class UpgradeTests : IDisposable
         var first = _old.Machine.ComparesAt;
         Assert.NotNull(_old.Machine.CaptureCanonical());
 
-        Tell("ann", new Put(1));
-        _old.Now += TimeSpan.FromSeconds(1);
+        var held = Send("ann", new Put(1));
+        _old.Now += LeaderUpgrade.ReportDelay;
         _old.Node.Run();
 
-        Assert.Equal((false, first + 2), (_old.Machine.LogsDecisions, _old.Machine.ComparesAt));
+        Assert.Equal((false, false, first + 1), (held.IsCompleted, _old.Machine.LogsDecisions, _old.Machine.ComparesAt));
+        Assert.Equal(1, _old.UpgradeWaits);
         Confirm();
-        Assert.True(_old.Machine.LogsDecisions);
+        Assert.Equal((true, true, 2), (held.IsCompletedSuccessfully, _old.Machine.LogsDecisions, CountOf("ann")));
     }
 
     [Fact]
@@ -187,11 +184,7 @@ public sealed class UpgradeTests : IDisposable
 
     private int CountOf(string name) => _old.Actors.Get<Jar>(name).AskAsync(new GetCount()).GetAwaiter().GetResult();
 
-    private void Upgrade()
-    {
-        _old.Node.Readers = DecisionReaders.All;
-        _old.Node.FailOver();
-    }
+    private void Upgrade() => _old.Node.FailOver();
 
     private void Confirm()
     {

@@ -1,7 +1,5 @@
 using System.Buffers;
 using Google.Protobuf;
-using Raft.Actors.Clients;
-using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Hosting;
@@ -9,26 +7,23 @@ using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Tests.Fixtures;
-using Raft.ReplicatedActors.Upgrades;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
-/// <summary>A group that has members of a release which runs every handler on every node, and then has none.</summary>
+/// <summary>A group whose log is from a release which runs every handler on every node.</summary>
 public sealed class VersionUpgradeTests : WorkerTests
 {
-    public VersionUpgradeTests() => Node.Readers = DecisionReaders.SomeCannot;
+    public VersionUpgradeTests() => Node.PassCommands();
 
     [Fact]
-    public void The_log_has_the_commands_themselves_until_all_members_read_decisions()
+    public void A_leader_upgrades_the_group_before_its_first_command_although_a_member_is_silent()
     {
-        Now(Get("ann").AskAsync(new Add(1)));
-        Learn(DecisionReaders.Unknown);
-        Now(Get("ann").AskAsync(new Add(1)));
-        Assert.Equal([false, true, true], Node.Log.Select(entry => Entries.ParseCommand(entry.Command)!.Call is not null));
+        Now(Get("ann").AskAsync(new Add(2)));
         Assert.False(Bank.Machine.LogsDecisions || Bank.Machine.WantsSnapshot);
 
-        Learn(DecisionReaders.All);
+        Node.MembersFormat = 0;
+        Node.FailOver();
 
         Assert.True(Bank.Machine.LogsDecisions && Bank.Machine.WantsSnapshot);
         Assert.Equal(3, Now(Get("ann").AskAsync(new Add(1))));
@@ -41,7 +36,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         Now(Get("ann").AskAsync(new Add(1)));
         Assert.Equal(0, Bank.Upgrades);
 
-        Learn(DecisionReaders.All);
+        Node.FailOver();
 
         Assert.Equal(1, Bank.Upgrades);
     }
@@ -52,7 +47,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         using var behind = new Bank();
         Assert.True(behind.StartAsync().IsCompletedSuccessfully);
         Now(Get("ann").AskAsync(new Add(1)));
-        Learn(DecisionReaders.All);
+        Node.FailOver();
 
         behind.Machine.RestoreFrom(Bank);
         behind.Machine.RestoreFrom(Bank);
@@ -61,29 +56,10 @@ public sealed class VersionUpgradeTests : WorkerTests
     }
 
     [Fact]
-    public void The_operator_learns_once_in_a_term_who_holds_up_the_upgrade_and_can_ask_until_it_is_done()
-    {
-        for (var i = 0; i < 2; i++)
-        {
-            Now(Get("ann").AskAsync(new Add(1)));
-            Pass(LeaderUpgrade.ReportDelay);
-        }
-
-        Assert.Equal(["n3"], Bank.Awaited);
-        Assert.Equal(["n3"], Now(Bank.Inspector.GetOverviewAsync()).Unswitched["accounts-0"]);
-
-        Node.FailOver();
-        Learn(DecisionReaders.All);
-        Pass(LeaderUpgrade.ReportDelay);
-
-        Assert.Single(Bank.Awaited);
-        Assert.Empty(Now(Bank.Inspector.GetOverviewAsync()).Unswitched);
-    }
-
-    [Fact]
     public void A_new_group_does_not_wait_for_a_member_that_is_silent()
     {
-        Node.Readers = DecisionReaders.Unknown;
+        Node.MembersFormat = 0;
+        Node.FailOver();
 
         Assert.Equal("works", Now(WorkAsync("ann", (_, _) => Task.FromResult("works"))));
     }
@@ -92,9 +68,9 @@ public sealed class VersionUpgradeTests : WorkerTests
     public void The_first_decision_builds_on_the_commands_before_the_upgrade()
     {
         Now(Get("ann").AskAsync(new Add(1)));
+        Now(Get("ann").AskAsync(new Add(2)));
         Node.HoldsCommits = true;
-        _ = Get("ann").AskAsync(new Add(2));
-        Learn(DecisionReaders.All);
+        Node.FailOver();
         var after = Get("ann").AskAsync(new Add(4));
 
         Node.HoldsCommits = false;
@@ -111,7 +87,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         await Bank["ann"].AskAsync(new Deposit(10));
         await Bank["ann"].AskAsync(new Transfer("bob", 4));
         await Bank["ann"].TellAsync(new Remember("interest", TimeSpan.FromDays(1), 3));
-        Learn(DecisionReaders.All);
+        Node.FailOver();
         await Bank["ann"].AskAsync(new Deposit(10));
 
         Pass(TimeSpan.FromDays(1));
@@ -137,7 +113,7 @@ public sealed class VersionUpgradeTests : WorkerTests
     public void The_upgrade_and_later_snapshots_stop_an_earlier_release()
     {
         Now(Get("ann").AskAsync(new Add(1)));
-        Learn(DecisionReaders.All);
+        Node.FailOver();
         var snapshot = new ReadOnlySequence<byte>(Bank.Snapshot());
 
         var upgrade = Node.Log.Select(e => Entries.ParseCommand(e.Command)).Single(one => one?.VersionUpgrade is not null);
@@ -153,7 +129,7 @@ public sealed class VersionUpgradeTests : WorkerTests
     {
         Now(Get("ann").AskAsync(new Add(1)));
         var call = Node.Log[^1].Command;
-        Learn(DecisionReaders.All);
+        Node.FailOver();
         var context = new CommandContext(new LogIndex(9));
 
         Bank.Machine.Apply(context, call);
@@ -162,13 +138,8 @@ public sealed class VersionUpgradeTests : WorkerTests
     }
 
     [Fact]
-    public void An_asynchronous_handler_is_refused_before_the_upgrade_and_never_replayed_as_a_refusal()
+    public void An_asynchronous_handler_is_never_replayed_as_a_refusal()
     {
-        Assert.Equal(
-            "The asynchronous handler of Tag is available only when all members of the group run this release of "
-            + "Raft.ReplicatedActors.",
-            Thrown<RequestRefusedException>(Get("ann").AskAsync(new Tag(default))));
-
         var old = new ActorCommand { Groups = 1, Version = 1, Call = new Call { Kind = "Worker", Name = "ann", Type = "Tag" } };
         Assert.Throws<InvalidOperationException>(
             () => Bank.Machine.Apply(new CommandContext(new LogIndex(9)), old.ToByteArray()));
@@ -179,10 +150,9 @@ public sealed class VersionUpgradeTests : WorkerTests
     {
         using var leader = new Bank(options => options.Add<Doubling>(), decides: true);
         var purse = leader.Actors.Get<Doubling>("ann");
-        leader.Node.Readers = DecisionReaders.SomeCannot;
+        leader.Node.PassCommands();
         Now(purse.AskAsync(new Add(1)));
         Assert.Null(leader.Machine.CaptureCanonical());
-        leader.Node.Readers = DecisionReaders.All;
         leader.Node.FailOver();
 
         Assert.NotEqual(BytesOf(leader.Machine.CaptureCanonical()!), BytesOf(FollowerOf(leader).CaptureCanonical()!));
@@ -196,7 +166,7 @@ public sealed class VersionUpgradeTests : WorkerTests
         static void Second(ReplicatedActorsOptions options) => options.Add<VersionTests.Savings>().Version = 2;
         using var sender = new Bank(Second, decides: true);
         using var receiver = new Bank(Second, decides: true);
-        Node.Readers = DecisionReaders.All;
+        Node.FailOver();
         await Bank["ann"].AskAsync(new Deposit(5));
         receiver.Machine.RestoreFrom(Bank);
 
@@ -220,13 +190,6 @@ public sealed class VersionUpgradeTests : WorkerTests
         var bytes = new ArrayBufferWriter<byte>();
         using (capture) capture.WriteNext(bytes, int.MaxValue);
         return bytes.WrittenSpan.ToArray();
-    }
-
-    private void Learn(DecisionReaders readers)
-    {
-        Node.Readers = readers;
-        Bank.Machine.OnReadersChanged();
-        Node.Run();
     }
 
     [StoredName("Purse")]

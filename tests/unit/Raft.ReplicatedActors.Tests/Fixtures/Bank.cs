@@ -71,7 +71,6 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Resume = (command, _, _) => Resumed.Add(command),
             Report = Reports.Add,
             Log = this,
-            OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             AreSlotsRepaired = _ => AreSlotsRepaired,
         };
         Machine = NewMachine();
@@ -116,8 +115,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     /// <summary>The refused messages that nobody got back.</summary>
     public List<string> Lost { get; } = [];
 
-    /// <summary>The members of which the leader has said that they hold up the version upgrade.</summary>
-    public List<string> Awaited { get; } = [];
+    /// <summary>How often the leader has said that the version upgrade waits.</summary>
+    public int UpgradeWaits { get; private set; }
 
     /// <summary>What the operator is told about data that is not stored.</summary>
     public List<string> Warnings { get; } = [];
@@ -265,7 +264,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         switch (eventId.Name)
         {
             case "Switched": Upgrades++; break;
-            case "SwitchWaits": Awaited.AddRange((IEnumerable<string>)values["Members"]); break;
+            case "SwitchWaits": UpgradeWaits++; break;
             case nameof(ActorLog.Misread) or nameof(ActorLog.RunDiffers): Warnings.Add($"{values["Why"]}"); break;
             case nameof(ActorLog.QueryUnsupported): Warnings.Add($"query: {values["Why"]}"); break;
             case nameof(ActorLog.LargeState): LargeMembers.Add($"{values["Member"]}"); break;

@@ -25,6 +25,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     private readonly List<Command> _unanswered = [];
     private ActorStateMachine? _machine;
     private bool _isRunning;
+    private bool _passesCommands;
     private int _commands;
 
     public Term Term { get; private set; }
@@ -49,13 +50,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public long MaxOutboxBytes => MaxStateBytes;
 
-    public DecisionReaders Readers { get; set; } = DecisionReaders.All;
-
-    public MemberReports Members => new(
-        new FeatureSet(Features.Decisions | Features.Moves, MembersFormat),
-        Readers,
-        Readers == DecisionReaders.All ? [] : [new NodeId("n3")],
-        IsConfirmed);
+    public MemberReports Members => new(MembersFormat, IsConfirmed);
 
     public bool IsConfirmed { get; set; } = true;
 
@@ -94,6 +89,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     public void Start(ActorStateMachine machine)
     {
         _machine?.EndTerm();
+        _passesCommands = false;
         if (machine != _machine) machine.Attach(this);
         machine.Attach(Outbox);
         (_machine, Term) = (machine, new Term(Term.Value + 1));
@@ -115,6 +111,13 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public void Measure(LaneSizes sizes) => Outbox.Measure(sizes, clock());
 
+    /// <summary>Until the next term, the leader is one of release 0.2, which appends the commands themselves.</summary>
+    public void PassCommands()
+    {
+        StepDown();
+        _passesCommands = true;
+    }
+
     public void FailOver() => Start(_machine!);
 
     /// <summary>The sender of the newest unanswered command dies, so the next leader does not get it.</summary>
@@ -134,7 +137,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         }
 
         _unanswered.Add(command);
-        _work.Enqueue(() => _machine!.Decide(command));
+        _work.Enqueue(_passesCommands ? command.Pass : () => _machine!.Decide(command));
         Run();
         return command.Reply.Task;
     }

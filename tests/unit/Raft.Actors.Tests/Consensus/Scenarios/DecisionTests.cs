@@ -274,18 +274,16 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
-    public void The_state_machine_learns_whether_all_members_read_decisions()
+    public void The_state_machine_learns_the_newest_format_that_all_members_apply()
     {
-        var term = EstablishedLeader();
-        var accepted = Accepted(N2, term) with { Features = default(FeatureSet) };
+        var accepted = Accepted(N2, EstablishedLeader());
 
-        N2.Sends(accepted with { Features = new(Features.Decisions, 0) });
+        N2.Sends(accepted with { Features = new(Features.Decisions, 3) });
         Assert.Equal([Begin], Calls);
-        Assert.Equal([N3.Id], Decider.Leader.Members.NonReaders);
-        N3.Sends(accepted with { From = N3.Id });
-        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 0) });
+        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 2) });
+        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 4) });
 
-        Assert.Equal([Begin, "SomeCannot", "All"], Calls);
+        Assert.Equal([Begin, "format 2", "format 3"], Calls);
     }
 
     [Fact]
