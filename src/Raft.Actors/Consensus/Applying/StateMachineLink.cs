@@ -64,11 +64,6 @@ internal sealed class StateMachineLink(
     /// <summary>The version of its state after the newest applied entry.</summary>
     public int Version { get; private set; }
 
-    /// <summary>
-    /// The version that all members can apply, as the last leader knew it, and the index of those members. It is not stored.
-    /// </summary>
-    public (int Version, LogIndex MembersAt) Reported { get; set; }
-
     /// <summary>The index of the members, if the last leader knew that all of them can give keys a lifetime; else null.</summary>
     public LogIndex? KeyKeepersAt { get; set; }
 
@@ -326,7 +321,7 @@ internal sealed class StateMachineLink(
 
     /// <summary>Keeps what the leader says that the members can apply.</summary>
     public void OnHeartbeat(AppendEntries heartbeat, LogIndex membersAt) =>
-        (Reported, KeyKeepersAt) = ((heartbeat.MembersVersion, membersAt), heartbeat.MembersKeepKeys ? membersAt : null);
+        KeyKeepersAt = heartbeat.MembersKeepKeys ? membersAt : null;
 
     /// <summary>The state machine has answered queries.</summary>
     public void OnAnswered(QueriesAnswered answered) => Unanswered -= answered.Count;

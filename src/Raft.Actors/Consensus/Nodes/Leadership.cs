@@ -25,7 +25,7 @@ internal sealed class Leadership
     private readonly IRaftState _state;
     private readonly NodeHandlers _handlers;
     private readonly LeaderTaskEntries? _leaderTasks;
-    private readonly KeyGate _keys;
+    private readonly FormatGate _gate;
 
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
@@ -46,15 +46,14 @@ internal sealed class Leadership
         Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.RecordTime);
         Lease = new LeaderLease(node, state, leader, Transfer);
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
-        Gate = new VersionGate(node, state, leader, Replicator, machine, transfer);
-        Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, Gate) : null;
+        _gate = new FormatGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
+        Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, _gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
-        Gate.Share();
+        leader.MembersVersion = machine.Capabilities.Versions?.Latest ?? 0;
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         _leaderTasks?.OnElected();
-        _keys = new KeyGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
-        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate, _keys);
+        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, _gate);
         Changes =
             new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector, machine.Features, handlers.Growth);
         node.Telemetry.Limits.Add(this, () =>
@@ -71,8 +70,6 @@ internal sealed class Leadership
 
     /// <summary>Null unless the state machine decides.</summary>
     public CommandRelay? Decisions { get; }
-
-    public VersionGate Gate { get; }
 
     public LeaderReads Reads { get; }
 
@@ -149,8 +146,7 @@ internal sealed class Leadership
         Decisions?.CheckReaders();
         Decisions?.Continue();
         _leaderTasks?.Continue();
-        Gate.Share();
-        _keys.Continue();
+        _gate.Continue();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>

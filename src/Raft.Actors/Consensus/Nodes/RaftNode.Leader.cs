@@ -162,7 +162,7 @@ internal sealed partial class RaftNode
             reply.From, _context.Peers.AddressOf(reply.From), leader.State.Pace.IsInTime(progress, Now));
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         progress.Preference = reply.Preference;
-        if (leader.Gate.Learn(progress, reply.Features)) leader.Decisions?.CheckReaders();
+        if (FormatGate.Learn(progress, reply.Features)) leader.Decisions?.CheckReaders();
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);

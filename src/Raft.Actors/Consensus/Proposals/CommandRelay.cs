@@ -20,7 +20,7 @@ internal sealed class CommandRelay
     private readonly ProposalQueue _queue;
     private readonly StateMachineLink _machine;
     private readonly LeadershipTransfer _transfer;
-    private readonly VersionGate _gate;
+    private readonly FormatGate _gate;
     private readonly Dictionary<long, PendingProposal> _undecided = [];
     private readonly Queue<Decided> _decided = new();
     private List<RelayedCommand> _accepted = [];
@@ -30,7 +30,7 @@ internal sealed class CommandRelay
 
     public CommandRelay(
         NodeContext node, ClusterId cluster, LeaderState leader, ProposalQueue queue, StateMachineLink machine,
-        LeadershipTransfer transfer, VersionGate gate)
+        LeadershipTransfer transfer, FormatGate gate)
     {
         (_node, _leader, _queue, _machine, _transfer, _gate) = (node, leader, queue, machine, transfer, gate);
         (queue.Decide, queue.IsAwaited) = (OnAccepted, machine.Capabilities.Deciding!.IsAwaited);

@@ -11,7 +11,7 @@ namespace Raft.Actors.Proposals;
 /// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
 internal sealed class ProposalIntake(
     NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
-    LeadershipTransfer transfer, CommandRelay? decisions, VersionGate gate, KeyGate keys)
+    LeadershipTransfer transfer, CommandRelay? decisions, FormatGate gate)
 {
     public void OnPropose(Propose propose)
     {
@@ -55,9 +55,9 @@ internal sealed class ProposalIntake(
                 RefuseUnlessWeighed(proposal, noSpace);
             else if (machine.Leases?.Refusal(proposal) is { } tooMany)
                 Refuse(proposal, new ReadOnly(proposal.RequestId, tooMany) { LacksSpace = true }, "no-space");
-            else if (gate.Refusal(proposal) is { } tooNew)
-                Refuse(proposal, tooNew, "version");
-            else if (machine.IsLagging || !queue.TryEnqueue(gate.Accept(keys.Accept(proposal)), node.Sender))
+            else if (gate.MustWait(proposal))
+                Refuse(proposal, new NotLeader(proposal.RequestId), "version");
+            else if (machine.IsLagging || !queue.TryEnqueue(gate.Accept(proposal), node.Sender))
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 

@@ -41,7 +41,10 @@ internal sealed record AppendEntries(
     /// <summary>In a regular heartbeat: what the replicas compare.</summary>
     public Comparison? Comparison { get; init; }
 
-    /// <summary>In a heartbeat: a later version of the state machine that all members can apply; 0 if none is known.</summary>
+    /// <summary>
+    /// In a heartbeat: the version of the state machine that all members can apply. Without it, a successor that runs release 0.5
+    /// would refuse the commands that need it while a member is down.
+    /// </summary>
     public int MembersVersion { get; init; }
 
     /// <summary>In a heartbeat: whether all members have <see cref="Features.KeyLifetime"/>, which is not in use yet.</summary>

@@ -207,7 +207,6 @@ internal sealed record RequestRefused(long RequestId, string Reason, byte[]? Red
 /// <summary>Names the refusals on which programs act, on the wire and in the HTTP API (docs/operate/errors.md).</summary>
 internal static class RefusalCodes
 {
-    public const string UpgradeNeeded = "upgrade-needed";
     public const string KeyIsUsed = "idempotency-key-used";
     public const string ReplicasDiffer = "replicas-differ";
 

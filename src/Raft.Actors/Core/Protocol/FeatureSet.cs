@@ -6,6 +6,8 @@ namespace Raft.Actors.Protocol;
 internal readonly record struct FeatureSet(Features Flags, int Version)
 {
     public bool Has(Features features) => (Flags & features) == features;
+
+    public FeatureSet Intersect(FeatureSet other) => new(Flags & other.Flags, Math.Min(Version, other.Version));
 }
 
 [Flags]

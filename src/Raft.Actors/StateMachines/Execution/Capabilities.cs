@@ -112,17 +112,12 @@ internal sealed record LeadingCapability(
     Func<ReadOnlyMemory<byte>, bool> GrantsLease);
 
 /// <summary>
-/// The state machine has gained commands since a release. It behaves as that release did until a leader, which knows what the
-/// members can apply, marks a command with a newer version (docs/design/store.md).
+/// The state machine has gained commands since a release. It behaves as that release did until a leader marks a command with
+/// a newer version (docs/design/store.md).
 /// </summary>
 /// <param name="Latest">The highest version that this release can apply.</param>
 /// <param name="Current">The highest version with which an applied command was marked; 0 if none was.</param>
 /// <param name="WishOf">Cheaply finds a command's version. It runs on the node's thread, so it must not read the state.</param>
 /// <param name="Mark">Returns the same command, which first raises the version. It runs on the node's thread, too.</param>
 internal sealed record VersionCapability(
-    int Latest, Func<int> Current, Func<ReadOnlySpan<byte>, VersionWish> WishOf, Func<ReadOnlyMemory<byte>, int, byte[]> Mark);
-
-/// <summary>The version of a state machine that a command needs.</summary>
-/// <param name="Version">The version; 0 if all releases apply the command alike.</param>
-/// <param name="Feature">What needs it, as the plural subject of a sentence; null for version 0.</param>
-internal readonly record struct VersionWish(int Version, string? Feature);
+    int Latest, Func<int> Current, Func<ReadOnlySpan<byte>, int> WishOf, Func<ReadOnlyMemory<byte>, int, byte[]> Mark);

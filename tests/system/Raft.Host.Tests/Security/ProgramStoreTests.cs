@@ -86,7 +86,7 @@ public sealed class ProgramStoreTests
         store.Apply(context, command);
         Assert.Empty(SnapshotOf(store));
         var versions = Capabilities.Of(store).Versions!;
-        store.Apply(context, versions.Mark(command, versions.WishOf(command).Version));
+        store.Apply(context, versions.Mark(command, versions.WishOf(command)));
         ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
 
         var tokens = restored.Query(new AccessQuery { Tokens = true }.ToByteArray());
@@ -106,7 +106,7 @@ public sealed class ProgramStoreTests
 
         store.Apply(context, versions.Mark(command, StoreVersions.Coordinates));
         Assert.True(store.Query(query).IsEmpty);
-        store.Apply(context, versions.Mark(command, versions.WishOf(command).Version));
+        store.Apply(context, versions.Mark(command, versions.WishOf(command)));
         ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
 
         Assert.Equal("a", Assert.Single(TokenList.Parser.ParseFrom(restored.Query(query).Span).Tokens).Name);

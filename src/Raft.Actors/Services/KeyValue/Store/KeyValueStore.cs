@@ -193,10 +193,10 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         : null;
 
     /// <summary>Earlier releases of the program would reject a token with long prefixes, and their state would differ.</summary>
-    private VersionWish WishOf(ReadOnlySpan<byte> command) =>
+    private int WishOf(ReadOnlySpan<byte> command) =>
         IsOfProgram && StoreVersions.FirstField(command) == AccessCommand.CreateTokenFieldNumber
         && AccessState.Parse(command.ToArray())?.CreateToken is { Prefixes.Count: > 0 }
-            ? new VersionWish(StoreVersions.Coordinates, "Tokens with prefixes")
+            ? StoreVersions.Coordinates
             : StoreVersions.WishOf(command);
 
     private static bool GrantsLease(ReadOnlyMemory<byte> command) =>

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Raft.Actors.Execution;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
 namespace Raft.Actors.StateMachines.KeyValue;
@@ -15,28 +14,22 @@ internal static class StoreVersions
 
     public const int Latest = ExpiresKeys;
 
-    /// <summary>Begins each refusal for want of <see cref="ExpiresKeys"/>.</summary>
-    public const string ExpiringKeys = "Keys with a time to live";
-
     private const int MaxVarintBytes = 9;
-
-    private static readonly VersionWish Coordination = new(Coordinates, "Leases, transactions and locks");
 
     /// <summary>
     /// Only a lone put or delete means the same to all releases. A further field could be a mark or another operation, which an
     /// earlier release would skip. A group can stay below the latest version for good, so the usual commands are not parsed.
     /// </summary>
-    public static VersionWish WishOf(ReadOnlySpan<byte> command)
+    public static int WishOf(ReadOnlySpan<byte> command)
     {
         var (field, length) = (FirstField(command), LengthOfFirstField(command));
         var rest = command[length..];
-        if (rest.IsEmpty && field < Command.TxnFieldNumber) return default;
+        if (rest.IsEmpty && field < Command.TxnFieldNumber) return 0;
         var isAlone = rest.IsEmpty || (FirstField(rest) == Command.ScopeFieldNumber && LengthOfFirstField(rest) == rest.Length);
-        if (isAlone && field is >= Command.TxnFieldNumber and <= Command.ProclaimFieldNumber) return Coordination;
-        if (Command.Parser.ParseOrNull(command) is not { } parsed) return default;
-        if (parsed.HasAccess) return new VersionWish(ExpiresKeys, "Tokens");
-        if (parsed.ExpiringTxn is not null || parsed.Version >= ExpiresKeys) return new VersionWish(ExpiresKeys, ExpiringKeys);
-        return parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete ? default : Coordination;
+        if (isAlone && field is >= Command.TxnFieldNumber and <= Command.ProclaimFieldNumber) return Coordinates;
+        if (Command.Parser.ParseOrNull(command) is not { } parsed) return 0;
+        if (parsed.HasAccess || parsed.ExpiringTxn is not null || parsed.Version >= ExpiresKeys) return ExpiresKeys;
+        return parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete ? 0 : Coordinates;
     }
 
     /// <summary>Two consecutive messages are read as one that has the fields of both.</summary>

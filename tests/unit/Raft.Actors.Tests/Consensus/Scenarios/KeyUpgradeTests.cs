@@ -21,7 +21,7 @@ public sealed class KeyUpgradeTests : RaftScenario
         Answers(N3, term, match: 3, Features.None);
         Client.Expects<CommandApplied>();
         HeartbeatIntervalPasses();
-        Assert.Equal([EntryKind.NoOp, EntryKind.OpenSession, EntryKind.Command], Log.Select(entry => entry.Kind));
+        Assert.Equal([EntryKind.NoOp, EntryKind.OpenSaltedSession, EntryKind.Command], Log.Select(entry => entry.Kind));
 
         Answers(N3, term, match: 3, Features.KeyLifetime);
         HeartbeatIntervalPasses();

@@ -15,60 +15,34 @@ public sealed class StoreLeaderTaskTests : RaftScenario
     private static readonly Proposal Grant = new(1, new Command { GrantLease = 1000 }.ToByteArray());
 
     [Fact]
-    public void A_lease_is_refused_until_all_members_can_apply_it()
+    public void The_first_lease_raises_the_version_although_a_member_is_silent()
     {
-        var term = EstablishedLeader();
-        for (var round = 1; round <= 11; round++)
-        {
-            HeartbeatIntervalPasses();
-            Answers(N2, term, round, version: 1);
-        }
+        EstablishedLeader();
 
-        Client.Proposes(Grant);
-        var unreported = Client.Expects<ReadOnly>();
-        Assert.Contains("n3 has not", unreported.Reason, StringComparison.Ordinal);
-        Answers(N3, term, round: 11, version: 0);
-        Client.Proposes(Grant);
-        var outdated = Client.Expects<RequestRefused>();
-        Assert.Equal((RefusalCodes.UpgradeNeeded, RefusalCodes.UpgradeNeeded), (unreported.Code, outdated.Code));
-        Assert.Contains("n3 runs an earlier one", outdated.Reason, StringComparison.Ordinal);
-        Answers(N3, term, round: 11, version: 1);
         Client.Proposes(Grant);
 
         Assert.Equal([EntryKind.NoOp, EntryKind.Upgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
     }
 
     [Fact]
-    public void A_time_to_live_waits_for_all_members_and_follows_an_entry_that_the_release_with_leases_rejects()
+    public void A_time_to_live_follows_an_entry_that_the_release_with_leases_rejects()
     {
-        var put = new Proposal(1, new Command { ExpiringTxn = new Txn() }.ToByteArray());
-        var term = EstablishedLeader();
-        Answers(N2, term, round: 1, version: 2);
-        Answers(N3, term, round: 1, version: 1);
+        EstablishedLeader();
 
-        Client.Proposes(put);
-        Assert.Single(Log);
-        Answers(N3, term, round: 1, version: 2);
-        Client.Proposes(put);
+        Client.Proposes(new Proposal(1, new Command { ExpiringTxn = new Txn() }.ToByteArray()));
 
         Assert.Equal([EntryKind.NoOp, EntryKind.SecondUpgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
     }
 
     [Fact]
-    public void Heartbeats_vouch_for_the_members_only_while_all_of_them_report_this_release()
+    public void Heartbeats_tell_a_successor_of_the_last_release_that_all_members_have_the_latest_version()
     {
-        var term = EstablishedLeader();
-        int Vouched(int versionOfN3)
-        {
-            Answers(N2, term, round: 1, version: 2);
-            Answers(N3, term, round: 1, versionOfN3);
-            Settle();
-            N2.TakeAll();
-            HeartbeatIntervalPasses();
-            return N2.Expects<AppendEntries>().MembersVersion;
-        }
+        EstablishedLeader();
+        N2.TakeAll();
 
-        Assert.Equal([0, 1, 2, 0], [Vouched(0), Vouched(1), Vouched(2), Vouched(0)]);
+        HeartbeatIntervalPasses();
+
+        Assert.Equal(StoreVersions.Latest, N2.Expects<AppendEntries>().MembersVersion);
     }
 
     [Fact]
@@ -91,15 +65,13 @@ public sealed class StoreLeaderTaskTests : RaftScenario
     }
 
     [Fact]
-    public void A_client_can_t_raise_the_version_by_marking_a_put_itself()
+    public void A_put_that_its_client_has_marked_follows_the_entry_that_raises_the_version()
     {
-        var term = EstablishedLeader();
-        Answers(N2, term, round: 1, version: 1);
-        Answers(N3, term, round: 1, version: 0);
+        EstablishedLeader();
 
         Client.Proposes(new Proposal(1, new Command { Put = new Put { Key = "a" }, Version = 1 }.ToByteArray()));
 
-        Assert.Single(Log);
+        Assert.Equal([EntryKind.NoOp, EntryKind.Upgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
     }
 
     [Fact]

@@ -130,7 +130,7 @@ public sealed class ExpiringKeyTests
             new() { Txn = new Txn(), Scope = new Scope(), Version = 2 }, new() { ExpiringTxn = new Txn(), Scope = new Scope() },
         ];
 
-        Assert.Equal([0, 1, 1, 2, 2], commands.Select(command => StoreVersions.WishOf(command.ToByteArray()).Version));
+        Assert.Equal([0, 1, 1, 2, 2], commands.Select(command => StoreVersions.WishOf(command.ToByteArray())));
     }
 
     private static KeyOperation Put(string key, int seconds) =>
