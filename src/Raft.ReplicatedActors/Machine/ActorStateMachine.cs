@@ -12,7 +12,7 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
-using Raft.ReplicatedActors.Storage.Legacy;
+using Raft.ReplicatedActors.Storage.Migrations;
 
 namespace Raft.ReplicatedActors.Machine;
 

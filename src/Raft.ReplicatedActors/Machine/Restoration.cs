@@ -4,7 +4,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
-using Raft.ReplicatedActors.Storage.Legacy;
+using Raft.ReplicatedActors.Storage.Migrations;
 
 namespace Raft.ReplicatedActors.Machine;
 

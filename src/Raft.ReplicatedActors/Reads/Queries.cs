@@ -9,7 +9,6 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Storage;
-using Raft.ReplicatedActors.Storage.Legacy;
 
 namespace Raft.ReplicatedActors.Reads;
 

@@ -4,7 +4,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
-using Raft.ReplicatedActors.Storage.Legacy;
+using Raft.ReplicatedActors.Storage.Migrations;
 using Raft.ReplicatedActors.Storage.Rows;
 
 namespace Raft.ReplicatedActors.Storage;

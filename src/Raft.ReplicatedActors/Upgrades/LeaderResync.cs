@@ -2,7 +2,7 @@ using Raft.Actors.Deciding;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Storage;
-using Raft.ReplicatedActors.Storage.Legacy;
+using Raft.ReplicatedActors.Storage.Migrations;
 
 namespace Raft.ReplicatedActors.Upgrades;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Storage.Legacy;
+namespace Raft.ReplicatedActors.Storage.Migrations;
 
 /// <summary>
 /// Gives all replicas the leader's copy of the actors that no decision has changed. Before the version upgrade every node ran the

@@ -3,7 +3,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Storage.Legacy;
+namespace Raft.ReplicatedActors.Storage.Migrations;
 
 /// <summary>
 /// A command from before the version upgrade. What its handler wants to happen is done only when it has succeeded.

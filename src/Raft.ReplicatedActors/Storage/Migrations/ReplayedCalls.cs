@@ -3,7 +3,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Storage.Legacy;
+namespace Raft.ReplicatedActors.Storage.Migrations;
 
 /// <summary>
 /// Applies the entries before the version upgrade, which have the commands themselves: every node runs their handlers on its

@@ -1,6 +1,6 @@
 using Raft.ReplicatedActors.Kinds;
 
-namespace Raft.ReplicatedActors.Storage.Legacy;
+namespace Raft.ReplicatedActors.Storage;
 
 /// <summary>
 /// The actors that were used lately, as objects. All others exist only as the bytes of their state. Which ones are active
