@@ -244,7 +244,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="NoAnswerException">The delivery did not answer in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    internal async Task<IReadOnlyList<FailedEffect>> GetFailedEffectsAsync(
+    public async Task<IReadOnlyList<FailedEffect>> GetFailedEffectsAsync(
         TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await AskDeliveryAsync(new GetFailedEffects(MaxFailedEffects), timeout, cancellationToken).ConfigureAwait(false)
             as FailedEffect[] ?? [];
@@ -259,7 +259,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <returns>False if this process has no such effect; then nothing is changed.</returns>
     /// <exception cref="NoAnswerException">The delivery did not answer in time; the effect may still be dropped.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the effect may still be dropped.</exception>
-    internal async Task<bool> DropEffectAsync(Guid id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+    public async Task<bool> DropEffectAsync(Guid id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         await AskDeliveryAsync(new DropEffect(id), timeout, cancellationToken).ConfigureAwait(false) is true;
 
     /// <inheritdoc/>

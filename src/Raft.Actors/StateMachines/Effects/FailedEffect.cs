@@ -4,4 +4,4 @@ namespace Raft.Actors.Effects;
 /// <param name="Effect">The effect.</param>
 /// <param name="Attempts">How often the delivery has failed since this node leads.</param>
 /// <param name="Reason">Why it failed the last time.</param>
-internal sealed record FailedEffect(Effect Effect, int Attempts, string Reason);
+public sealed record FailedEffect(Effect Effect, int Attempts, string Reason);
