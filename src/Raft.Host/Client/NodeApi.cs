@@ -217,7 +217,6 @@ internal sealed class NodeApi : IDisposable
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
         {
             IsUnavailable = status == StatusCodes.Status503ServiceUnavailable,
-            Code = problem.Extensions.TryGetValue("code", out var code) ? code?.ToString() : null,
             IsBusy = problem.Title == ApiNames.NotPossibleNow,
             IsNotImplemented = status == StatusCodes.Status501NotImplemented,
             IsNotFound = status == StatusCodes.Status404NotFound,
@@ -337,9 +336,6 @@ internal sealed class CommandFailedException(string message, int exitCode = Exit
 {
     /// <summary>The exit code of the command.</summary>
     public int ExitCode { get; } = exitCode;
-
-    /// <summary>The code of the node's refusal; null if it has none.</summary>
-    public string? Code { get; init; }
 
     /// <summary>Whether the node responded that it can't serve now.</summary>
     public bool IsUnavailable { get; init; }

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Calls;
-using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
-using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;

@@ -16,7 +16,7 @@ public sealed class ScenarioRequest
     public OperationOutcome Outcome => _operation.Outcome;
 
     /// <summary>The reply of the node; null before it arrives, and for a request of a real client.</summary>
-    internal ClientReply? Reply { get; private set; }
+    public ClientReply? Reply { get; private set; }
 
     internal ReadOnlyMemory<byte> Result => _operation.Result;
 
@@ -46,7 +46,7 @@ public sealed class ScenarioRequest
     /// <summary>Expects a reply of a certain type, and returns it.</summary>
     /// <typeparam name="T">The type of the reply, such as <see cref="Overloaded"/>.</typeparam>
     /// <exception cref="ScenarioException">The reply has another type, or has not arrived.</exception>
-    internal T ExpectReply<T>()
+    public T ExpectReply<T>()
         where T : ClientReply
     {
         _cluster.Settle();

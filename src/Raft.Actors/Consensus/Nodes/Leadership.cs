@@ -49,7 +49,6 @@ internal sealed class Leadership
         _gate = new FormatGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
         Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, _gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
-        leader.MembersVersion = machine.Capabilities.Versions?.Latest ?? 0;
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         _leaderTasks?.OnElected();

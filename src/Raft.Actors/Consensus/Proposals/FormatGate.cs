@@ -57,6 +57,7 @@ internal sealed class FormatGate(
     public void Continue()
     {
         if (machine.Quota.Keys.Count > 0 && node.Settings.WhyReadOnly() is null) AppendLifetime();
+        leader.MembersVersion = _versions?.Latest ?? 0;
         leader.MembersKeepKeys = Lifetime is null && CanAllKeepKeys();
         machine.KeyKeepersAt = leader.MembersKeepKeys ? state.Members.History.ChangedAt : null;
     }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Raft.Actors.Protocol;
 
 /// <summary>A client's command, or its request to open a session.</summary>
@@ -129,7 +131,8 @@ internal sealed record ClientReplies(IReadOnlyList<ClientReply> Replies)
 
 /// <summary>The answer to one request.</summary>
 /// <param name="RequestId">The answered request.</param>
-internal abstract record ClientReply(long RequestId)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public abstract record ClientReply(long RequestId)
 {
     /// <summary>At least the encoded size of its result or its text.</summary>
     internal int PayloadBytes() => this switch
@@ -150,7 +153,8 @@ internal abstract record ClientReply(long RequestId)
 /// <param name="Index">The command's log index.</param>
 /// <param name="Term">The term of its entry.</param>
 /// <param name="Result">What the state machine's <c>Apply</c> returned.</param>
-internal sealed record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record CommandApplied(long RequestId, LogIndex Index, Term Term, ReadOnlyMemory<byte> Result)
     : ClientReply(RequestId);
 
 /// <summary>The session is open on all nodes.</summary>
@@ -169,7 +173,8 @@ internal sealed record SessionExpired(long RequestId) : ClientReply(RequestId);
 /// <param name="RequestId">The answered request.</param>
 /// <param name="AppliedIndex">Last log index that the answer reflects.</param>
 /// <param name="Result">What the state machine's <c>Query</c> returned.</param>
-internal sealed record QueryAnswered(long RequestId, LogIndex AppliedIndex, ReadOnlyMemory<byte> Result)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record QueryAnswered(long RequestId, LogIndex AppliedIndex, ReadOnlyMemory<byte> Result)
     : ClientReply(RequestId);
 
 /// <summary>The receiving node does not lead; the request had no effect.</summary>

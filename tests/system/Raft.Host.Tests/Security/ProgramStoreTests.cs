@@ -113,7 +113,7 @@ public sealed class ProgramStoreTests
         Assert.False(store.NeedsSpace(command));
     }
 
-    private static WriteOutcome[] Apply(IStateMachine store) =>
+    private static WriteOutcome[] Apply(KeyValueStore store) =>
     [
         .. Log.Select((command, i) => store.Apply(new CommandContext(new LogIndex(i + 1)), Convert.FromHexString(command)))
             .Select(result => (WriteOutcome)WriteResult.Parser.ParseFrom(result.Span).Outcome),

@@ -38,11 +38,11 @@ public sealed class StoreLeaderTaskTests : RaftScenario
     public void Heartbeats_tell_a_successor_of_the_last_release_that_all_members_have_the_latest_version()
     {
         EstablishedLeader();
-        N2.TakeAll();
 
         HeartbeatIntervalPasses();
+        HeartbeatIntervalPasses();
 
-        Assert.Equal(StoreVersions.Latest, N2.Expects<AppendEntries>().MembersVersion);
+        Assert.Equal(StoreVersions.Latest, N2.TakeAll().OfType<AppendEntries>().Last().MembersVersion);
     }
 
     [Fact]
