@@ -225,7 +225,7 @@ public sealed class StoreScenarioTests
     }
 
     [Fact]
-    public void The_first_lease_is_refused_while_no_running_node_knows_the_release_of_a_member()
+    public void The_first_lease_is_granted_although_no_running_node_has_heard_a_member()
     {
         using var store = new StoreScenario();
         var (cluster, absent) = (store.Cluster, store.Leader);
@@ -233,9 +233,6 @@ public sealed class StoreScenarioTests
         cluster.Restart(cluster.Others(absent));
         store.AwaitSuccessor();
 
-        Assert.Contains($"{absent} has not", store.Propose(Grant).ExpectReply<ReadOnly>().Reason, StringComparison.Ordinal);
-        cluster.Restart(absent);
-        store.Pass(1);
         store.Propose(Grant).ExpectDone();
     }
 

@@ -163,7 +163,7 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
         + "address: string, reachable: bool, "
         + "role: string, "
         + "term: number, lastLogIndex: number, behind: number, lastHeardMs: number, problem: null, akka: {address: string, "
-        + "status: string, roles: [string], reachable: bool}, member: bool}], others: []}",
+        + "status: string, roles: [string], reachable: bool}}], others: []}",
         "members")]
     [InlineData(
         "{entries: [{index: number, term: number, kind: string, bytes: number, command: null, committed: bool, applied: bool, "

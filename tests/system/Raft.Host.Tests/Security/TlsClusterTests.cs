@@ -66,7 +66,10 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
     public async Task Only_the_certificate_of_a_member_speaks_as_that_member()
     {
         var cluster = (await _leader.Group.GetStatusAsync(Patience)).ClusterId;
-        var append = new AppendEntries(cluster, Follower.Self.Id, Forged, LogIndex.Zero, Term.Zero, [], LogIndex.Zero, 0);
+        var append = new AppendEntries(cluster, Follower.Self.Id, Forged, LogIndex.Zero, Term.Zero, [], LogIndex.Zero, 0)
+        {
+            Journal = new JournalStamp(Number: 0, Position: 1),
+        };
         async Task<Term> TermAfterAttackAsync(NodeId? certificate)
         {
             var provider = StartHostile(certificate);
@@ -158,6 +161,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
             var keys = new CertificateKeys(new CredentialSource(new(Certs), new("raft", PeerKind.Node, key.Value), true));
             return new AppendEntries(status.ClusterId, liar, Forged, last.Index, last.Term, entries, LogIndex.Zero, 0)
             {
+                Journal = new JournalStamp(Number: 0, Position: 1),
                 Head = keys.Sign(new Head(Claim.Appended, status.ClusterId, status.GroupId, liar, Forged, entries[0].Point)),
             };
         }
