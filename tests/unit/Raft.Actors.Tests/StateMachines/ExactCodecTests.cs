@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Raft.Actors.StateMachines;
 using Xunit;
@@ -87,7 +88,11 @@ public sealed class ExactCodecTests
     [InlineData("""{"Seats":[],"Undo":{"a":[1]},"Queue":[1,2],"Stage":{"$type":"lit","Lights":5}}""", null)]
     public void A_member_that_was_stored_in_another_form_is_refused_if_its_value_would_change(string json, string? why)
     {
-        var refusal = Refusal<Hall>(json, ReadAs.Extensible, JsonCodes.Parse(Codec.CodesOf(typeof(Old.Hall))));
+        // A missing member would count as new, and any loss beside it as a rename.
+        var whole = JsonNode.Parse("""{"Seats":[],"Undo":{},"Queue":[],"Opens":"2027-01-05T10:00:00","Stage":null}""")!;
+        foreach (var (name, value) in JsonNode.Parse(json)!.AsObject()) whole[name] = value!.DeepClone();
+
+        var refusal = Refusal<Hall>($"{whole}", ReadAs.Extensible, JsonCodes.Parse(Codec.CodesOf(typeof(Old.Hall))));
 
         Assert.Equal(why is null ? null : $"Hall would be misread: {why}", refusal?.Split(" (")[0].Split(" when")[0]);
     }

@@ -278,12 +278,12 @@ public sealed class DecisionTests : DecidingScenario
     {
         var accepted = Accepted(N2, EstablishedLeader());
 
-        N2.Sends(accepted with { Features = new(Features.Decisions, 3) });
+        N2.Sends(accepted with { Features = new(Features.Decisions, 2) });
         Assert.Equal([Begin], Calls);
-        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 2) });
+        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 1) });
         N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 4) });
 
-        Assert.Equal([Begin, "format 2", "format 3"], Calls);
+        Assert.Equal([Begin, "format 1", "format 2"], Calls);
     }
 
     [Fact]
