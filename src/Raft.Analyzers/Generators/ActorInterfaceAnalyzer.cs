@@ -15,7 +15,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
         InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale, InterfaceRules.Unawaited,
         InterfaceRules.SeveralCalls, InterfaceRules.Copy, InterfaceRules.Undone, InterfaceRules.Unindexed, InterfaceRules.Worker,
-        InterfaceRules.Bypassed, InterfaceRules.Uncreated,
+        InterfaceRules.Bypassed, InterfaceRules.Uncreated, InterfaceRules.Unstored,
     ];
 
     /// <inheritdoc/>
@@ -36,6 +36,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
 
     private static void FollowCalls(CallGraph graph, Reporter report)
     {
+        IndexInputCheck.Examine(graph, report);
         var actors = graph.Types.Where(ActorSymbols.IsActorClass).ToArray();
         foreach (var actor in actors)
         {

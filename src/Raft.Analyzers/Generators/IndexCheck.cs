@@ -42,6 +42,6 @@ internal static class IndexCheck
         // The compiler does not see the private constructors of another assembly.
         || (!type.IsInSource() && type.InstanceConstructors.IsEmpty));
 
-    private static bool IsMarked(ISymbol symbol) =>
+    public static bool IsMarked(ISymbol symbol) =>
         symbol.GetAttributes().Any(one => one.AttributeClass.IsNamed(Namespace, "IndexedAttribute"));
 }

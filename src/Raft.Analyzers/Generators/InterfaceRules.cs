@@ -54,6 +54,9 @@ internal static class InterfaceRules
 
     public static readonly DiagnosticDescriptor Uncreated = New("RAFT028", "A command may fail to create its actor", Whole);
 
+    public static readonly DiagnosticDescriptor Unstored =
+        New("RAFT029", "An indexed member depends on more than the state", Whole);
+
     private static DiagnosticDescriptor New(string id, string title, params string[] tags) =>
         new(id, title, "{0}", "Usage", DiagnosticSeverity.Error, isEnabledByDefault: true,
             helpLinkUri: Rules.Docs, customTags: tags);

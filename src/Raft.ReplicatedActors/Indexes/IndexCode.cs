@@ -95,7 +95,6 @@ internal sealed class IndexCode(Shape shape)
         AddOpen();
         if (_read.FirstOrDefault(field => _shared.Contains(field.DeclaringType!) && IsSetting(field)) is { } setting)
             Outside ??= $"{setting.DeclaringType!.Name}.{Fields.NameOf(setting)}";
-        Outside ??= _read.Where(field => field.IsStatic).Select(StaticInputs.Of).FirstOrDefault(input => input is not null);
         (_statics, _isCreating) = (new StaticValues([.. _read], [.. _filled]), true);
         for (var at = 0; at < _types.Count; AddOpen()) AddCallbacks(_types[at++]);
         foreach (var migration in migrations) Refer(migration);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using System.Reflection.Emit;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -21,8 +20,8 @@ internal static class ActorFields
     }
 
     /// <summary>
-    /// Makes a command of a new actor fail if it changes a collection or an object of its own in a read-only field. The start
-    /// can't refuse such a field, because it may be a table that never changes.
+    /// Makes a command of a new actor fail if it changes a collection in a read-only field. The start can't refuse such a field,
+    /// because it may be a table that never changes. Other objects are left to the analyzer, which can tell them from services.
     /// </summary>
     public static ReplicatedActor Watch(ReplicatedActor actor)
     {
@@ -55,33 +54,19 @@ internal static class ActorFields
         };
     }
 
-    /// <summary>An object that the constructor has not created may be a service, whose fields change without the actor.</summary>
+    /// <summary>Where the actor has services, an element may be one, whose fields change without the actor.</summary>
     private static (FieldInfo[] Fields, Predicate<Type>? IsOwn) WatchedOf(Type actor)
     {
         var services = actor.GetConstructors().SelectMany(one => one.GetParameters()).Select(one => one.ParameterType).ToArray();
-        var created = new HashSet<Type>();
-        AddCreated(actor, actor, created);
         var watched = Unmarked(actor).Where(field => !IsParameter(field) && !services.Any(field.FieldType.IsAssignableFrom)
             && field.FieldType.Namespace is not ("System.Collections.Immutable" or "System.Collections.Frozen")
-            && !field.FieldType.IsValueType && field.FieldType != typeof(string)
-            && (Fingerprint.Sees(field.FieldType) || created.Any(field.FieldType.IsAssignableFrom)));
-        return ([.. watched], type => type != actor && (created.Contains(type) || (services.Length == 0 && IsOwn(type, actor))));
+            && !field.FieldType.IsValueType && field.FieldType != typeof(string) && Fingerprint.Sees(field.FieldType));
+        return ([.. watched], type => type != actor && services.Length == 0 && IsOwn(type, actor));
     }
 
     /// <summary>The class of another library may fill a cache at its first use.</summary>
     private static bool IsOwn(Type type, Type actor) =>
         Fields.Of(type).All(field => Fields.AreOfOneProgram(field.DeclaringType!, actor));
-
-    private static void AddCreated(Type creator, Type actor, HashSet<Type> created)
-    {
-        for (var type = creator; type is not null && Fields.AreOfOneProgram(type, actor); type = type.BaseType)
-        {
-            var made = type.GetConstructors(Fields.Own).SelectMany(MethodCode.Of).Where(one => one.Code == OpCodes.Newobj)
-                .Select(one => one.Member?.DeclaringType).OfType<Type>();
-            foreach (var one in made.Where(one => !Fields.IsOfDotNet(one) && IsOwn(one, actor) && created.Add(one)))
-                AddCreated(one, actor, created);
-        }
-    }
 
     private static IEnumerable<FieldInfo> Unmarked(Type actor) =>
         Fields.Of(actor).Where(field => field.DeclaringType!.Assembly != typeof(ReplicatedActor).Assembly && !IsMarked(field));

@@ -13,7 +13,7 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     private readonly Type[] _others =
         declared is null ? [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)] : [];
 
-    private readonly Lazy<bool> _usesOnlyActors = new(() => UserCode.OrDefault(() => HandlerInputs.AreOnlyActors(method)));
+    private readonly Lazy<bool> _usesNoMapper = new(() => UserCode.OrDefault(() => MapperUse.IsRuledOut(method)));
 
     /// <inheritdoc cref="HandlerMethod" path="/param[@name='declared']/node()"/>
     public MethodInfo? Declared => declared;
@@ -38,8 +38,10 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
 
     public bool IsAsynchronous => FollowsWait || IsTransaction || (ReturnsTask && !NeverWaits);
 
-    /// <summary>Whether its code shows that it learns nothing from outside the actors.</summary>
-    public bool UsesOnlyActors => _usesOnlyActors.Value;
+    public bool MayUseMapper => !_usesNoMapper.Value;
+
+    public bool UsesOnlyActors { get; } = Array.Exists(
+        (MemberInfo?[])[method, method.DeclaringType, declared], one => one?.IsDefined(typeof(UsesOnlyActorsAttribute)) == true);
 
     /// <summary>Whether it is the tick of a timer, and stands for a transaction without having the attribute.</summary>
     public bool RunsTransaction { get; init; }

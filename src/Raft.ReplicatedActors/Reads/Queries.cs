@@ -196,7 +196,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
             (_remembering, actor.HasUsedState) = (instance is { Loaded: null, FilledFrom: not null } ? instance : null, false);
             if (_remembering is { IsActivated: false }) instance.Memory = Kind.Factory.HashMemory(actor, Host.Services);
-            if (instance.Loaded is var (_, shared) && !Handler.Method.UsesOnlyActors)
+            if (instance.Loaded is var (_, shared) && Handler.Method.MayUseMapper)
                 _members = instance.Members ??= new MemberSnapshot(shared);
         }
 

@@ -31,6 +31,7 @@ internal static class TallyNames
 }
 
 /// <inheritdoc cref="ITally"/>
+[UsesOnlyActors]
 internal sealed class Tally : ReplicatedActor<int>, ITally
 {
     public async Task<int> Add(int by) => State += by;

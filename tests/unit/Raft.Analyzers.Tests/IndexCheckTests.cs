@@ -34,9 +34,35 @@ public sealed class IndexCheckTests
         void Derived<T>(StateSet<object, T> some) where T : Order => some.By(o => o.Plain);
         """));
 
-    private static async Task<IEnumerable<string>> ErrorsAsync(string statements)
+    [Theory]
+    [InlineData("static readonly Lazy<string> Given = new(() => Environment.GetEnvironmentVariable(\"A\"));", "Environment.Get")]
+    [InlineData("static readonly Regex Given = new(Read()); static string Read() => File.ReadAllText(\"a\");", "File.ReadAll")]
+    [InlineData("static readonly Regex Given; static Order() { Given = new(Environment.MachineName); }", "Environment.Machine")]
+    [InlineData("static string Pattern { get; set; } static Regex Given { get; } = new(Pattern);", "Order.Pattern")]
+    [InlineData("static readonly Guid Given = Guid.NewGuid();", "Guid.NewGuid")]
+    [InlineData("DateTime Given => new DateTime(Total).ToLocalTime();", "DateTime.ToLocalTime")]
+    public async Task An_index_that_depends_on_its_process_does_not_compile(string members, string input) => Assert.StartsWith(
+        $"RAFT029: The index Order.Label depends on {input}",
+        Assert.Single(await ErrorsAsync("", $"{members} [Indexed] public string Label => Given.ToString();")),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public async Task An_index_may_read_constant_static_data_and_a_value_that_was_stored_from_a_clock() => Assert.Empty(
+        await ErrorsAsync("", """
+            const string Pattern = "a+";
+            static readonly Regex Given = new(Pattern);
+            static readonly DateTime Started = DateTime.UtcNow;
+            static Regex Cached;
+            [Indexed] public DateTime Created { get; init; } = DateTime.UtcNow;
+            [Indexed] public bool Matches => Given.IsMatch(Customer.ToLower()) && (Cached ??= new("b")).IsMatch($"{Created}");
+            """));
+
+    private static async Task<IEnumerable<string>> ErrorsAsync(string statements, string members = "")
     {
         var source = $$"""
+            using System;
+            using System.IO;
+            using System.Text.RegularExpressions;
             using Raft.ReplicatedActors.Search;
 
             namespace Other { class IndexedAttribute : System.Attribute; }
@@ -50,6 +76,7 @@ public sealed class IndexCheckTests
                 [Indexed] public (string Name, int Sum)? Pair => (Customer, Total);
                 [Other.Indexed] public int Foreign => 0;
                 public override int Rank => 1;
+                {{members}}
 
                 static void Search(StateSet<object, Order> all, Order other) { {{statements}} }
             }

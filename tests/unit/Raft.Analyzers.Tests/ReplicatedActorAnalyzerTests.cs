@@ -13,6 +13,7 @@ public sealed class ReplicatedActorAnalyzerTests
 
     private const string Empty = "public static readonly CartState Empty = new();";
     private const string Items = "public List<int> Items { get; set; }";
+    private const string Sum = "class Sum { public int Total; public List<int> All = []; public void Add(int n) => Total += n; }";
     private const string First = "protected override CartState NewState() =>";
 
     private static readonly ImmutableArray<MetadataReference> References =
@@ -68,6 +69,26 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("public StoredList<Shape> All { get; } = [];", "void Do() => State.All.Add(new Circle(1));")]
     [InlineData("public Payment Paid { get; set; }", "static void Show(Payment any) { } void Do() => Show(new Card());")]
     public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
+
+    [Theory]
+    [InlineData("readonly Sum _own = new();", "_own.Add(1)")]
+    [InlineData("readonly Sum _own = new();", "_own.Total = 1")]
+    [InlineData("readonly Sum _own = new();", "_own.All.Add(1)")]
+    [InlineData("readonly Sum[] _own = [new()];", "_own[0].Add(1)")]
+    [InlineData("Sum _own { get; } = new(); void Help() => _own.Add(1);", "Help()")]
+    public async Task An_object_that_an_actor_creates_and_a_command_changes_is_reported(string field, string change) =>
+        Assert.StartsWith(
+            "RAFT007: Cart._own is not replicated; move it into the state",
+            Assert.Single(await WarningsAsync("", $"{Sum} {field} public void Handle(Card card) => {change};")),
+            StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("readonly Sum _own = new(); public int Handle(Card card) => _own.Total;")]
+    [InlineData("[NotStored] readonly Sum _own = new(); public void Handle(Card card) => _own.Add(1);")]
+    [InlineData("readonly Defaults _given = defaults; public void Handle(Card card) => _given.Items = [];")]
+    [InlineData("readonly Sum _own = new(); public record Ask : IQuery<int>; public int Handle(Ask ask) => ++_own.Total;")]
+    public async Task One_that_is_only_read_is_marked_is_a_service_or_caches_for_a_query_is_not(string actor) =>
+        Assert.Empty(await WarningsAsync("", $"{Sum} {actor}"));
 
     [Theory]
     [InlineData($"{Empty} {Items}", "void Do() => State = CartState.Empty;")]

@@ -63,8 +63,10 @@ internal sealed class Sheet(TimeProvider time, SheetHistory history) : Replicate
 
     public string Handle(AppendLine line) => Append(line.Command, $"{State.Lines}");
 
+    [UsesOnlyActors]
     public Task<string> Handle(Survey survey, ActorContext context) => VisitAsync(command: 0, survey.Visit, context);
 
+    [UsesOnlyActors]
     public string Handle(CountLines _) => $"{State.Lines}";
 
     private static async Task<string> CallAsync(int command, Visit visit, ActorContext context)

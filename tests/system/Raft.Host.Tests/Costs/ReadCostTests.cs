@@ -54,6 +54,7 @@ public sealed class ReadCostTests(ITestOutputHelper output)
 
     public sealed record GetSum : IQuery<long>;
 
+    [UsesOnlyActors]
     public sealed class Adder : ReplicatedActor<int>
     {
         public async Task<long> Handle(GetSum query, ActorContext context)

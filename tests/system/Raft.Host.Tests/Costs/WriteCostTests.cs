@@ -73,6 +73,7 @@ public sealed record GetCalls : IQuery<int>;
 
 public sealed record CallTallyState(int Calls = 0);
 
+[UsesOnlyActors]
 public sealed class CallTally : ReplicatedActor<CallTallyState>
 {
     public int Handle(CountCall call) => (State = new CallTallyState(State.Calls + 1)).Calls;

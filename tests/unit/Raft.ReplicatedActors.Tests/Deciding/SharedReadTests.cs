@@ -16,7 +16,7 @@ public sealed class SharedReadTests : IActorFilter, IDisposable
     public SharedReadTests()
     {
         _bank = new Bank(
-            actors => actors.Add<Surveyor>().Add<Activated>().Add<Served>(),
+            actors => actors.Add<Surveyor>().Add<Activated>().Add<Served>().Add<PartlyServed>(),
             decides: true,
             filter: this,
             services: new ServiceCollection().AddSingleton<Scripts>());
@@ -62,6 +62,9 @@ public sealed class SharedReadTests : IActorFilter, IDisposable
     public void Those_of_a_handler_that_may_reach_the_outside_need_their_own() => Assert.Equal((2, 2), Ask<Served>());
 
     [Fact]
+    public void The_attribute_on_a_method_counts_although_its_class_has_a_service() => Assert.Equal((2, 1), Ask<PartlyServed>());
+
+    [Fact]
     public void After_a_synchronous_callee_may_have_reached_the_outside_they_need_their_own() =>
         Assert.Equal((2, 2), Ask<Surveyor>(First.AskOneWithAService));
 
@@ -95,6 +98,7 @@ public sealed class SharedReadTests : IActorFilter, IDisposable
 
     public sealed record Survey(First First) : IQuery<int>;
 
+    [UsesOnlyActors]
     public sealed class Surveyor : ReplicatedActor<int>
     {
         public int Handle(Add add) => State += add.Count;
@@ -117,11 +121,20 @@ public sealed class SharedReadTests : IActorFilter, IDisposable
         }
     }
 
+    [UsesOnlyActors]
     public sealed class Activated : ReplicatedActor<int>
     {
         public async Task<int> Handle(Survey survey, ActorContext context) => State + await CountAsync(context);
 
         protected override Task OnActivateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    public sealed class PartlyServed(Scripts service) : ReplicatedActor<int>
+    {
+        public int Handle(GetCount query) => service.Seen.Count;
+
+        [UsesOnlyActors]
+        public async Task<int> Handle(Survey survey, ActorContext context) => State + await CountAsync(context);
     }
 
     public sealed class Served(Scripts service) : ReplicatedActor<int>

@@ -109,10 +109,6 @@ public sealed class IndexDeployTests
     }
 
     [Fact]
-    public void An_index_whose_static_data_comes_from_a_setting_is_refused() => Fails.With<ActorDefinitionException>(
-        "Environment.GetEnvironmentVariable (in the static initializer of Regional)", () => _first.Deploy<Regional>());
-
-    [Fact]
     public void An_index_that_reads_shared_options_is_refused() =>
         Fails.With<ActorDefinitionException>("depends on Rates.Tax", () => _first.Deploy<Taxed>());
 
@@ -344,13 +340,6 @@ public sealed class IndexDeployTests
         {
             public int Total => 3 * Price;
         }
-    }
-
-    private sealed record Regional(int Size)
-    {
-        private static readonly Lazy<string?> Region = new(() => Environment.GetEnvironmentVariable("REGION"));
-
-        [Indexed] public string Label => $"{Region.Value} {Size}";
     }
 
     private sealed record Vips(int Size)

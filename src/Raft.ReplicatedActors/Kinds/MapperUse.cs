@@ -7,10 +7,10 @@ using Raft.ReplicatedActors.Typed;
 namespace Raft.ReplicatedActors.Kinds;
 
 /// <summary>
-/// Tells from its code whether a handler can learn anything from outside the actors. It can do so only through a service, a
-/// static field, or a part of .NET that does more than compute. At run time, such a call may leave no trace.
+/// Tells whether a query can reach code that sets members by reflection. It only saves a <see cref="MemberSnapshot"/> that could
+/// find nothing, and which takes time for each member of the state.
 /// </summary>
-internal static class HandlerInputs
+internal static class MapperUse
 {
     /// <summary>A handler that uses more methods counts as unknown.</summary>
     private const int MaxMethods = 500;
@@ -21,12 +21,9 @@ internal static class HandlerInputs
         "System.Text", "System.Threading", "Microsoft.Extensions.Logging",
     ];
 
-    private static readonly Type[] OfProcess = [typeof(AppContext), typeof(AppDomain), typeof(Console), typeof(Environment)];
+    public static bool IsRuledOut(MethodInfo handler) => IsRuledOut(handler, []);
 
-    /// <summary>Whether its code proves that it uses only its arguments, its state, the clock and other actors.</summary>
-    public static bool AreOnlyActors(MethodInfo handler) => AreOnlyActors(handler, []);
-
-    private static bool AreOnlyActors(MethodBase method, HashSet<MethodBase> seen)
+    private static bool IsRuledOut(MethodBase method, HashSet<MethodBase> seen)
     {
         if (!seen.Add(method)) return true;
         var machine = method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType;
@@ -34,7 +31,7 @@ internal static class HandlerInputs
         return seen.Count <= MaxMethods && code.Count > 0 && code.TrueForAll(one => one.Member switch
         {
             FieldInfo field => IsInert(field),
-            MethodBase used => IsKnown(used.DeclaringType!) || (!IsUnknown(used) && AreOnlyActors(used, seen)),
+            MethodBase used => IsKnown(used.DeclaringType!) || (!IsUnknown(used) && IsRuledOut(used, seen)),
             _ => true,
         });
     }
@@ -43,16 +40,15 @@ internal static class HandlerInputs
     private static bool IsInert(FieldInfo field)
     {
         var (owner, type) = (field.DeclaringType!, field.FieldType);
-        if (owner.Name.StartsWith('<') || IsKnown(owner) || type == typeof(TimeProvider) || type.IsAssignableTo(typeof(ILogger)))
-            return true;
-        return field.IsStatic
-            ? field.IsInitOnly && (type.IsSealed || Immutability.IsCollection(type)) && Immutability.IsDeep(type)
-            : !owner.IsAssignableTo(typeof(ReplicatedActor)) || StateAliases.HoldsNothing(type);
+        return owner.Name.StartsWith('<') || IsKnown(owner) || type == typeof(TimeProvider) || type.IsAssignableTo(typeof(ILogger))
+            || (field.IsStatic
+                ? (type.IsSealed || Immutability.IsCollection(type)) && Immutability.IsDeep(type)
+                : !owner.IsAssignableTo(typeof(ReplicatedActor)) || StateAliases.HoldsNothing(type));
     }
 
     private static bool IsKnown(Type owner) => owner.Assembly == typeof(IActor).Assembly || owner.IsArray
         || (owner.IsInterface && owner.IsAssignableTo(typeof(IActor)))
-        || (owner.Namespace is { } name && !OfProcess.Contains(owner)
+        || (owner.Namespace is { } name
             && (name == "System" || Array.Exists(Computing, part => name.StartsWith(part, StringComparison.Ordinal))));
 
     /// <summary>A derived actor may override a method with one that uses its services.</summary>

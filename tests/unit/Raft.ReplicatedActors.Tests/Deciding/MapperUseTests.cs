@@ -7,15 +7,15 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
-public sealed class HandlerInputsTests
+public sealed class MapperUseTests
 {
     [Fact]
     public void A_handler_may_compute_log_wait_and_ask_actors() =>
-        Assert.All(HandlersOf<Closed>(), one => Assert.True(HandlerInputs.AreOnlyActors(one), one.Name));
+        Assert.All(HandlersOf<Closed>(), one => Assert.True(MapperUse.IsRuledOut(one), one.Name));
 
     [Fact]
-    public void Services_static_fields_and_input_reach_the_outside() =>
-        Assert.All(HandlersOf<Open>(), one => Assert.False(HandlerInputs.AreOnlyActors(one), one.Name));
+    public void A_service_a_function_or_unknown_code_may_be_a_mapper() =>
+        Assert.All(HandlersOf<Open>(), one => Assert.False(MapperUse.IsRuledOut(one), one.Name));
 
     private static MethodInfo[] HandlersOf<T>()
     {
@@ -49,8 +49,6 @@ public sealed class HandlerInputsTests
         private static readonly long[] Counts = [0];
         private static readonly object Anything = new();
 
-        private static int Latest { get; set; }
-
         public object? ByAService() => services.GetService(typeof(int));
 
         public Task<int> ByAFunctionInALambda() => Task.Run(() => State.Length + ask());
@@ -61,9 +59,7 @@ public sealed class HandlerInputsTests
 
         public string ByAStaticObject() => $"{State} {Anything}";
 
-        public string? ByTheEnvironment() => Environment.GetEnvironmentVariable(State);
-
-        public int ByAStaticValue() => Latest += State.Length;
+        public void ByReflection() => typeof(Note).GetProperty(State)!.SetValue(State, value: null);
 
         public async Task<bool> ByAFileInAHelper() => await ExistsAsync(State);
 
