@@ -36,9 +36,12 @@ COPY src/Raft.Client/Raft.Client.csproj src/Raft.Client/packages.lock.json src/R
 COPY src/Raft.Programs/Raft.Programs.csproj src/Raft.Programs/packages.lock.json src/Raft.Programs/
 COPY src/Raft.Lighthouse/Raft.Lighthouse.csproj src/Raft.Lighthouse/packages.lock.json src/Raft.Lighthouse/
 COPY src/Raft.Host/Raft.Host.csproj src/Raft.Host/packages.lock.json src/Raft.Host/
+# --build-arg WITH_PBM=true adds Petabridge.Cmd.
+ARG WITH_PBM
 # The first restores check the hashes of the packages; the others add the compiler for this processor.
 RUN dotnet restore src/Raft.Host --locked-mode && dotnet restore src/Raft.Lighthouse --locked-mode \
- && dotnet restore src/Raft.Host --use-current-runtime && dotnet restore src/Raft.Lighthouse --use-current-runtime
+ && dotnet restore src/Raft.Host --use-current-runtime -p:WithPbm="$WITH_PBM" \
+ && dotnet restore src/Raft.Lighthouse --use-current-runtime -p:WithPbm="$WITH_PBM"
 
 ARG VERSION
 COPY .config .config
@@ -54,7 +57,7 @@ COPY hocon hocon
 COPY src src
 ARG REVISION
 RUN publish() { dotnet publish "src/$1" -c Release -o "$2" --no-restore --use-current-runtime --no-self-contained \
-      -p:MinVerVersionOverride="$VERSION" -p:SourceRevisionId="$REVISION" \
+      -p:MinVerVersionOverride="$VERSION" -p:SourceRevisionId="$REVISION" -p:WithPbm="$WITH_PBM" \
       -p:DebugType=none -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false; } \
  && publish Raft.Host /out/node \
  && publish Raft.Lighthouse /out/lighthouse \

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Raft.Lighthouse;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
@@ -9,9 +8,7 @@ const int Failed = 1;
 const int BadUsage = 2;
 
 MemoryEnd.Watch();
-using var stop = new CancellationTokenSource();
-using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+using var stop = new StopSignals();
 try
 {
     var options = SeedNodeOptions.Read(Environment.GetEnvironmentVariable);
@@ -39,10 +36,4 @@ catch (Exception e)
 finally
 {
     ProgramLog.Close();
-}
-
-void Stop(PosixSignalContext signal)
-{
-    signal.Cancel = true;
-    stop.Cancel();
 }

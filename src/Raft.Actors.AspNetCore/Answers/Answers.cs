@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text;
 using System.Text.Json.Serialization;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
@@ -84,6 +85,10 @@ internal sealed record StatusAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TamperAlarm { get; init; }
 
+    [Description("Names the services and scripts for the leader that fail in the node's process; absent if none does.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LeaderWorkAlarm { get; init; }
+
     [Description("Names the command or query from which the state machine does not return; absent if there is none.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ApplyAlarm { get; init; }
@@ -136,6 +141,7 @@ internal sealed record StatusAnswer(
         Backup = BackupStatusAnswer.Of(status.Backup),
         SpaceAlarm = status.SpaceAlarm,
         TamperAlarm = status.TamperAlarm,
+        LeaderWorkAlarm = status.LeaderWorkAlarm,
         ApplyAlarm = status.ApplyAlarm,
         DivergenceAlarm = status.DivergenceAlarm,
         Diverged = status.HasDiverged,
@@ -251,7 +257,8 @@ internal sealed record LogEntryAnswer(
     string Kind,
     [property: Description("Size of the command in bytes.")] int Bytes,
     [property: Description(
-        "A description of the command; null if the entry is not a command, or the state machine is not the key-value store.")]
+        "A description of a command of the key-value store; or, for the role `admin`, the first 200 characters of a command "
+        + "that a typed state machine takes as JSON. Otherwise null.")]
     string? Command,
     [property: Description("Whether this node knows that it is committed.")] bool Committed,
     [property: Description("Whether the state machine of this node has applied it.")] bool Applied,
@@ -283,7 +290,9 @@ internal sealed record LogEntryAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Key { get; init; }
 
-    [Description("The value that the command puts at `key`, in Base64; absent for other entries, and without `values=true`.")]
+    [Description(
+        "The value that the command puts at `key`, or all of a command in JSON, in Base64; absent for other entries, and without "
+        + "`values=true`.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Value { get; init; }
 
@@ -293,6 +302,20 @@ internal sealed record LogEntryAnswer(
         Key = KeyValueDescription.KeyOf(entry.Command),
         Value = andValue && KeyValueDescription.ValueOf(entry.Command) is { } value ? Convert.ToBase64String(value.Span) : null,
     };
+
+    /// <summary>Adds the beginning of a command in JSON, and on request all of it.</summary>
+    public LogEntryAnswer WithJson(LogEntry entry, bool andValue)
+    {
+        const int MaxLength = 200;
+        if (entry.Kind != EntryKind.Command) return this;
+        var text = Encoding.UTF8.GetString(entry.Command.Span[..Math.Min(entry.Command.Length, 4 * (MaxLength + 1))]);
+        var shown = string.Concat(text.EnumerateRunes().Take(MaxLength));
+        return this with
+        {
+            Command = shown.Length < text.Length ? $"{shown}…" : shown,
+            Value = andValue ? Convert.ToBase64String(entry.Command.Span) : null,
+        };
+    }
 }
 
 /// <summary>The response to a leadership transfer.</summary>

@@ -57,6 +57,7 @@ internal static class StatusViewAnswers
     {
         SpaceAlarm = status.SpaceAlarm is null ? null : $"The cluster is short of space. {Details}",
         TamperAlarm = status.TamperAlarm is null ? null : Details,
+        LeaderWorkAlarm = status.LeaderWorkAlarm is null ? null : $"Work for the leader fails. {Details}",
         ApplyAlarm = status.ApplyAlarm is null ? null : $"The state machine of {status.NodeId} hangs. {Details}",
         DivergenceAlarm = status.DivergenceAlarm is null ? null : $"Replicas have diverged. {Details}",
         Diverged = status.Diverged,

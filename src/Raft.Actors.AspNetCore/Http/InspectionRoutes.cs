@@ -49,7 +49,12 @@ internal sealed class InspectionRoutes(GroupChoice group, bool isKeyValue)
         var page = await meant.GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
         var log = LogAnswer.Of(page, isKeyValue && group.IsStandard(request));
-        return log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] };
+
+        // A command is a value, and the log has those that were overwritten since.
+        var showsJson = page.HasJsonCommands && request.HttpContext.Features.Get<OldestWatch>() is null;
+        LogEntryAnswer Complete(LogEntryAnswer told, LogEntry e) =>
+            showsJson ? told.WithJson(e, values) : told.WithKey(e, values);
+        return log with { Entries = [.. log.Entries.Zip(page.Entries, Complete)] };
     }
 
     private async Task<IResult> StatusAsync(HttpRequest request, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -143,7 +144,12 @@ public sealed class RaftGroup : IRaftGroup
         var newest = new StrongBox<IStateMachine>();
         IStateMachine Create() => newest.Value = stateMachine();
         var start = new Occupy(
-            settings.Attach(settings.Attached with { Host = Dns.GetHostName(), Archiving = NodeArchiving.Of(system) }),
+            settings.Attach(settings.Attached with
+            {
+                Host = Dns.GetHostName(),
+                Archiving = NodeArchiving.Of(system),
+                Jobs = RunningGroups.Of(system).JobsOf(settings.Group, isUsed: false),
+            }),
             own => ActorProps.Create(() => new RaftNode(own, peers, Create, changes, random, telemetry, shared, stores)),
             new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
         vacant?.Tell(start, ActorRefs.NoSender);
@@ -183,7 +189,9 @@ public sealed class RaftGroup : IRaftGroup
 
     /// <summary>
     /// Runs work only on the leader: waits until this process's node leads, and cancels the work before another node can lead.
-    /// Then it waits until the node leads again. Returns when the work has returned while the node led.
+    /// Then it waits until the node leads again. Returns when the work has returned while the node led. Work that throws is
+    /// logged, and runs again after a growing delay. A planned change of the leader waits for the work to end, for up to
+    /// <c>raft.leader-work-timeout</c>.
     /// </summary>
     /// <remarks>
     /// A process that was suspended notices the end of its leadership too late. So give the term to every other system that the
@@ -196,6 +204,16 @@ public sealed class RaftGroup : IRaftGroup
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task RunAsLeaderAsync(Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken) =>
+        RunAsLeaderAsync("The work of RunAsLeaderAsync", work, cancellationToken);
+
+    internal Task RunAsLeaderAsync(string name, Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        var (jobs, log) = (RunningGroups.Of(_system).JobsOf(Settings.Group), Logging.GetLogger(_system, typeof(LeaderJob)));
+        return RunUnderLeaseAsync(new LeaderJob(name, work, jobs, log, Pause.ForAsync).RunAsync, cancellationToken);
+    }
+
+    /// <summary>The same for the library's own work, which may itself ask for a transfer, so that none waits for it.</summary>
+    internal Task RunUnderLeaseAsync(Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken) =>
         Settings is { IsPreVoteOn: true, IsCheckQuorumOn: true }
             ? new LeaderWork(Node, _system.Scheduler, Settings.HeartbeatInterval, Settings.ElectionTimeoutMin)
                 .RunAsync(work, cancellationToken)
@@ -312,6 +330,14 @@ public sealed class RaftGroup : IRaftGroup
 
     /// <inheritdoc cref="IHeldGroup.HasCalls"/>
     internal bool HasCalls { get; private set; }
+
+    /// <summary>Ends the work of the leader, because the ActorSystem is about to end.</summary>
+    internal async Task EndWorkAsync()
+    {
+        var jobs = _start!.Settings.Attached.Jobs!;
+        if (!await jobs.EndAsync(() => Pause.ForAsync(Settings.LeaderWorkTimeout)).ConfigureAwait(false))
+            Logging.GetLogger(_system, typeof(LeaderJob)).Warning(LeaderJobs.Overdue(Settings));
+    }
 
     /// <summary>Transfers the leadership, if this process's node leads, because the ActorSystem is about to end.</summary>
     /// <remarks>Without an answer, the other nodes elect a leader when their election timeouts expire.</remarks>

@@ -97,6 +97,9 @@ public sealed partial class RaftOptions
     /// <summary>Whether a leader transfers leadership when its host stops (dissertation §3.10). Default on.</summary>
     public bool? TransferAtShutdown { get; set; }
 
+    /// <summary>How long a planned change of the leader waits for the old leader's work to end. Default 3 s.</summary>
+    public TimeSpan? LeaderWorkTimeout { get; set; }
+
     /// <summary>How long the group remembers an unused session, in log time (dissertation §6.3). Default 1 h.</summary>
     public TimeSpan? SessionTimeout { get; set; }
 
@@ -350,6 +353,7 @@ public sealed partial class RaftOptions
         ("max-clock-drift", MaxClockDrift),
         ("leadership-preference", LeadershipPreference),
         ("transfer-at-shutdown", TransferAtShutdown),
+        ("leader-work-timeout", LeaderWorkTimeout),
         ("session-timeout", SessionTimeout),
         ("effect-retry-interval", EffectRetryInterval),
         ("effect-backoff-max", EffectBackoffMax),

@@ -7,18 +7,22 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Groups;
 
 /// <summary>
-/// The groups that run in an ActorSystem, for what happens when it ends: leaders transfer their leadership in the first phase of
-/// a shutdown, while the nodes still reach each other, and typed state machines take a snapshot in the last one. Akka.NET keeps
-/// each action for its end for good, so all groups share these. They also share one <see cref="ChangeSource"/>.
+/// The groups that run in an ActorSystem, for what happens when it ends: leaders end their work and transfer their
+/// leadership in the first phases of a shutdown, while the nodes still reach each other, and typed state machines take a snapshot
+/// in the last one. Akka.NET keeps each action for its end for good, so all groups share these. They also share one
+/// <see cref="ChangeSource"/>.
 /// </summary>
 internal sealed class RunningGroups : IExtension
 {
+    private const string WorkPhase = "raft-leader-work";
     private const string LastPhase = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
 
     /// <summary>The share of that phase's timeout that the snapshots may use, so that the phase does not time out.</summary>
     private const double Usable = 0.9;
 
     private readonly ConcurrentDictionary<GroupId, RaftGroup> _groups = new();
+    private readonly Dictionary<GroupId, (LeaderJobs Jobs, bool IsUsed)> _jobs = [];
+    private readonly Lock _lock = new();
     private readonly Lazy<CoordinatedShutdown> _shutdown;
 
     private RunningGroups(ExtendedActorSystem system)
@@ -26,6 +30,7 @@ internal sealed class RunningGroups : IExtension
         _shutdown = new Lazy<CoordinatedShutdown>(() =>
         {
             var shutdown = CoordinatedShutdown.Get(system);
+            shutdown.AddTask(WorkPhase, WorkPhase, EndWorkAsync);
             shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-transfer-leadership", TransferAllAsync);
             shutdown.AddTask(LastPhase, "raft-snapshots", () => SnapshotAllAsync(shutdown.Timeout(LastPhase) * Usable));
             return shutdown;
@@ -48,7 +53,32 @@ internal sealed class RunningGroups : IExtension
     }
 
     /// <summary>Removes a group that is about to stop.</summary>
-    public void Remove(GroupId group) => _groups.TryRemove(group, out _);
+    public void Remove(GroupId group)
+    {
+        _groups.TryRemove(group, out _);
+        lock (_lock)
+        {
+            if (!_jobs.GetValueOrDefault(group).IsUsed) _jobs.Remove(group);
+        }
+    }
+
+    /// <summary>Returns the work of a group's leader.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="isUsed">Whether the caller has such work, which outlasts a replica that moves away and back.</param>
+    public LeaderJobs JobsOf(GroupId group, bool isUsed = true)
+    {
+        lock (_lock)
+        {
+            var known = _jobs.GetValueOrDefault(group);
+            return (_jobs[group] = (known.Jobs ?? new LeaderJobs(), known.IsUsed || isUsed)).Jobs;
+        }
+    }
+
+    private async Task<Done> EndWorkAsync()
+    {
+        await Task.WhenAll(_groups.Values.Select(group => group.EndWorkAsync())).ConfigureAwait(false);
+        return Done.Instance;
+    }
 
     private async Task<Done> TransferAllAsync()
     {

@@ -26,6 +26,8 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     private bool _hasCommands;
     private volatile bool _wantsLastSnapshot;
 
+    public bool AreJson => codec.Plain is JsonRaftCodec;
+
     /// <summary>
     /// Whether a snapshot should precede an orderly stop, because the next build may give the commands since the last one another
     /// meaning. Any thread may ask.

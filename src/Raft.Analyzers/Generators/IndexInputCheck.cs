@@ -4,14 +4,15 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Raft.Analyzers.Generators;
 
 /// <summary>
-/// Finds an indexed member that depends on its process. The start sees the values of static tables, but not what an object such as
-/// a regular expression was made from.
+/// Finds an indexed member that depends on its process. The start sees the values of static tables, but not what an object such
+/// as a regular expression was made from.
 /// </summary>
 internal static class IndexInputCheck
 {
     public static void Examine(CallGraph graph, Reporter report)
     {
-        foreach (var index in graph.Types.SelectMany(type => type.GetMembers()).OfType<IPropertySymbol>().Where(IndexCheck.IsMarked))
+        var properties = graph.Types.SelectMany(type => type.GetMembers()).OfType<IPropertySymbol>();
+        foreach (var index in properties.Where(IndexCheck.IsMarked))
         {
             var code = graph.Reach(
                 graph.CodeOf(index.GetMethod), follows: call => !Telemetry.Is(call), further: use => InitialValuesOf(graph, use));

@@ -128,12 +128,12 @@ internal static class RaftCommandLine
         }
         catch (StartupException e)
         {
-            await configuration.Error.WriteLineAsync($"raft: {e.Message}").ConfigureAwait(false);
+            await configuration.Error.WriteLineAsync($"raft: {AsSet(e.Message)}").ConfigureAwait(false);
             return e is BadVariableException or AddressException ? ExitCode.BadUsage : ExitCode.Failed;
         }
         catch (RaftConfigurationException e)
         {
-            await configuration.Error.WriteLineAsync($"raft: {RaftKeys.NameVariables(e.Message)}").ConfigureAwait(false);
+            await configuration.Error.WriteLineAsync($"raft: {AsSet(RaftKeys.NameVariables(e.Message))}").ConfigureAwait(false);
             return ExitCode.BadUsage;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -142,4 +142,6 @@ internal static class RaftCommandLine
             return ExitCode.Failed;
         }
     }
+
+    private static string AsSet(string message) => ServiceVariables.NameIn(message, Environment.GetEnvironmentVariable);
 }

@@ -2,14 +2,16 @@ using System.Globalization;
 using Akka;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 
 namespace Raft.Host.Hooks;
 
 /// <summary>
-/// Runs an operator's scripts when the node of this process takes a role, one at a time and in order. The node never waits for
-/// them.
+/// Runs an operator's scripts when the node of this process takes a role, one at a time and in order. From the leader's
+/// script until the end of the follower's they count as a job, for which a planned change of the leader waits.
 /// </summary>
 internal sealed class RoleHookActor : ReceiveActor, IDisposable
 {
@@ -19,6 +21,8 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
     private readonly RoleHookPlan _plan = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly LeaderJobs _jobs;
+    private IDisposable? _job;
     private IActorRef? _asker;
     private bool _isRunning;
 
@@ -30,7 +34,9 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         _options = options;
         _group = group;
         _node = node;
-        Receive<RoleChanged>(changed => changed.Group == group && changed.Node == node, changed => Skip(_plan.Take(changed)));
+        _jobs = RunningGroups.Of(Context.System).JobsOf(group);
+        Receive<RoleChanged>(changed => changed.Group == group && changed.Node == node, OnRoleChanged);
+        Receive<Resign>(_ => Skip(_plan.Resign()));
         Receive<NodeHalted>(halted => halted.Group == group && halted.Node == node, _ => Skip(_plan.Stop()));
         Receive<Finish>(_ =>
         {
@@ -53,7 +59,25 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         Dispose();
     }
 
-    public void Dispose() => _stop.Dispose();
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _job?.Dispose();
+    }
+
+    /// <summary>A node that gives up its leadership before it has got here runs no leader's script.</summary>
+    private void OnRoleChanged(RoleChanged changed)
+    {
+        if (changed.Role == RaftRole.Leader)
+        {
+            var self = Self;
+            if (_jobs.TryBegin(() => self.Tell(Resign.Instance)) is not { } job) return;
+            _job?.Dispose();
+            _job = job;
+        }
+
+        Skip(_plan.Take(changed));
+    }
 
     private void Skip(IReadOnlyList<RoleHook> outdated)
     {
@@ -72,6 +96,12 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
             _log.Info("{0} term {1}: {2} runs", _node, hook.Term, hook.Variable);
             RunAsync(hook, script).PipeTo(Self);
             return;
+        }
+
+        if (!_plan.Leads)
+        {
+            _job?.Dispose();
+            _jobs.Report(RaftRole.Leader, failure: null);
         }
 
         _asker?.Tell(Done.Instance);
@@ -100,6 +130,7 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         _isRunning = false;
         if (ended.Problem is { } problem)
             _log.Warning("{0} term {1}: {2} {3}", _node, ended.Hook.Term, ended.Hook.Variable, problem);
+        _jobs.Report(ended.Hook.Role, ended.Problem is null ? null : $"{ended.Hook.Variable} {ended.Problem}.");
         RunNext();
     }
 
@@ -107,6 +138,12 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
     public sealed record Finish : INoSerializationVerificationNeeded
     {
         public static readonly Finish Instance = new();
+    }
+
+    /// <summary>The node is about to give up its leadership.</summary>
+    private sealed record Resign : INoSerializationVerificationNeeded
+    {
+        public static readonly Resign Instance = new();
     }
 
     /// <summary>A run has ended.</summary>

@@ -14,6 +14,9 @@ internal sealed class RoleHookPlan
     private RoleHook? _newest;
     private bool _isStopping;
 
+    /// <summary>Whether the newest hook is that of a leader.</summary>
+    public bool Leads => _newest is { Role: RaftRole.Leader };
+
     /// <summary>Adds the role that the node took.</summary>
     /// <returns>Waiting hooks that are now skipped.</returns>
     public IReadOnlyList<RoleHook> Take(RoleChanged changed)
@@ -32,8 +35,13 @@ internal sealed class RoleHookPlan
     public IReadOnlyList<RoleHook> Stop()
     {
         _isStopping = true;
-        return _newest is { Role: RaftRole.Leader } led ? Add(new RoleHook(RaftRole.Follower, led.Term, Leader: null)) : [];
+        return Resign();
     }
+
+    /// <summary>The node is about to stop leading, so the follower hook runs already.</summary>
+    /// <returns>As for <see cref="Take"/>.</returns>
+    public IReadOnlyList<RoleHook> Resign() =>
+        Leads ? Add(new RoleHook(RaftRole.Follower, _newest!.Term, Leader: null)) : [];
 
     /// <summary>Returns the hook to run now; null if none waits.</summary>
     public RoleHook? Next()

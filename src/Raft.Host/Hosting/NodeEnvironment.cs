@@ -30,7 +30,7 @@ internal static class NodeEnvironment
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
     public static NodeOptions Read(Variables given, Config files)
     {
-        var variables = new IdentityKeys(files).Complete(given, DataFolderOf(given));
+        var variables = new IdentityKeys(files).Complete(ServiceVariables.Apply(given), DataFolderOf(given));
         var members = variables.Parse("RAFT_MEMBERS", RaftMember.ParseList);
         var expect = variables.Parse("RAFT_BOOTSTRAP_EXPECT", ParseExpect);
         var options = (members, expect) switch

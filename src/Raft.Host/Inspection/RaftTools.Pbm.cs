@@ -90,7 +90,7 @@ internal static partial class RaftTools
             success: answer => new CommandResponse(answer, true),
             failure: e => new ErroredCommandResponse(e.Message));
 
-        private static string One(IEnumerable<string> values) => values.FirstOrDefault() ?? "";
+        private static string One(IEnumerable<string>? values) => values?.FirstOrDefault() ?? "";
 
         private static long? Index(string text) =>
             long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) && index > 0 ? index : null;

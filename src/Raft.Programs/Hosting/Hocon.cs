@@ -12,7 +12,8 @@ internal static partial class Hocon
 {
     /// <summary>Loads files. Earlier files override later ones.</summary>
     /// <exception cref="StartupException">A file is missing, does not parse, or is empty but needed.</exception>
-    public static Config Load(params IEnumerable<string> files) => files.Aggregate(Config.Empty, Add);
+    public static Config Load(params IEnumerable<string> files) =>
+        PetabridgeTools.Configure(files.Aggregate(Config.Empty, Add), new Variables(Environment.GetEnvironmentVariable));
 
     /// <summary>Parses a text.</summary>
     /// <param name="source">The source of the text, for the error message.</param>

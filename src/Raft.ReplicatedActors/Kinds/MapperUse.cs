@@ -40,8 +40,8 @@ internal static class MapperUse
     private static bool IsInert(FieldInfo field)
     {
         var (owner, type) = (field.DeclaringType!, field.FieldType);
-        return owner.Name.StartsWith('<') || IsKnown(owner) || type == typeof(TimeProvider) || type.IsAssignableTo(typeof(ILogger))
-            || (field.IsStatic
+        return owner.Name.StartsWith('<') || IsKnown(owner) || type == typeof(TimeProvider)
+            || type.IsAssignableTo(typeof(ILogger)) || (field.IsStatic
                 ? (type.IsSealed || Immutability.IsCollection(type)) && Immutability.IsDeep(type)
                 : !owner.IsAssignableTo(typeof(ReplicatedActor)) || StateAliases.HoldsNothing(type));
     }

@@ -76,6 +76,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// <summary>Returns the last whole commit of a state store on its disk; null if there is none.</summary>
     public Func<long, StoreCommit?> StoreOf { get; internal init; } = _ => null;
 
+    /// <summary>Returns whether its process runs a job for the leader; null if the workload has none.</summary>
+    public Func<bool>? IsJobRunning { get; internal set; }
+
     /// <summary>The rate of the node's clock relative to true time.</summary>
     public double ClockRate { get; internal set; } = 1;
 

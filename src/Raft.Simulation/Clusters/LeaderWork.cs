@@ -22,6 +22,7 @@ internal sealed class LeaderWork(SimulatedGroup group)
     {
         foreach (var node in group.Nodes)
         {
+            node.Job?.EndWithoutLease();
             if (node.Process is { IsPaused: false } process)
                 node.Supervisor!.Tell(LeaseLeadership.Instance, WorkerOf(node, process));
         }
@@ -35,5 +36,6 @@ internal sealed class LeaderWork(SimulatedGroup group)
         bool IsValid() => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until;
         if (lease == LeadershipLease.None) group.Observer.OnLeadershipRefused(node.View);
         else group.Observer.OnLeadershipLeased(node.View, lease, IsValid);
+        if (IsValid()) node.Job?.OnLeased(lease.Term, IsValid);
     });
 }

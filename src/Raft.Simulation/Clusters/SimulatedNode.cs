@@ -40,6 +40,9 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     /// </summary>
     public NodeView View { get; private set; }
 
+    /// <summary>What its process does while it leads; null if the workload has no such job.</summary>
+    public SimulatedJob? Job { get; private set; }
+
     public sealed override SimulatedDisk Disk { get; }
 
     public override string? MarkedLoss => _mark.Loss;
@@ -163,7 +166,11 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     protected override RaftSettings OnStarting()
     {
         _incarnations++;
-        return (_loss is null ? Settings : Settings.With(_loss)).CampaigningIf(MayCampaign);
+        var settings = (_loss is null ? Settings : Settings.With(_loss)).CampaigningIf(MayCampaign);
+        if (!Group.Workload.HasLeaderJobs) return settings;
+        var job = Job = new SimulatedJob(Group, Group.Random($"job {Name} {_incarnations}"));
+        View.IsJobRunning = () => job.IsRunning;
+        return settings.Attach(settings.Attached with { Jobs = job.Jobs });
     }
 
     private bool MayCampaign(ClusterId cluster)

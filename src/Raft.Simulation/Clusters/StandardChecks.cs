@@ -107,6 +107,7 @@ internal static class StandardChecks
         new LeadersStay(),
         new LeasedLeadershipIsExclusive(),
         new LeaderWorkResumes(),
+        new PlannedHandoversNeverOverlap(),
         new LogTimeKeepsPace(),
         new LeadersWithoutQuorumStepDown(),
         new ProposalsMoveOn(),

@@ -53,6 +53,9 @@ public abstract class Workload
     /// </summary>
     internal virtual bool HasLeaderTasks => false;
 
+    /// <summary>Whether each leader runs a job, for which a transfer waits.</summary>
+    internal virtual bool HasLeaderJobs => false;
+
     /// <summary>Returns whether a request waits for later commands on purpose, so that its answer need not be prompt.</summary>
     internal virtual bool MayWait(Request request) => false;
 }

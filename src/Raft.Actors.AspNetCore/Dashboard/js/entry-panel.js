@@ -92,7 +92,7 @@ export class EntryPanel {
 
   #version(cluster, copies, isOneOfSeveral) {
     const { entry } = copies[0];
-    const value = entry.key ? this.#valueOf(cluster, copies) : null;
+    const value = entry.key || entry.command?.endsWith("…") ? this.#valueOf(cluster, copies) : null;
     const on = stages => copies.filter(c => stages.includes(c.stage)).map(c => c.nodeId).join(", ") || "no node yet";
     const facts = [
       ["Term", entry.term],

@@ -29,6 +29,7 @@ export const alarmsOf = cluster => [...new Set(cluster.upNodes.flatMap(({ status
   status.applyAlarm,
   status.divergenceAlarm,
   status.spaceAlarm,
+  status.leaderWorkAlarm && `On ${status.nodeId}: ${status.leaderWorkAlarm}`,
 ]))].filter(Boolean);
 
 function led(cluster) {

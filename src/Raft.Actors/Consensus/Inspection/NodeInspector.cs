@@ -75,6 +75,7 @@ internal sealed class NodeInspector(
         Limits = node.Telemetry.Limits.NearlyFull(),
         StateBytes = machine.Quota.Machine is null ? snapshots.Newest?.Length ?? 0 : machine.Quota.MachineBytes,
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
+        LeaderWorkAlarm = node.Settings.Attached.Jobs?.Alarm,
         Preference = transfer.Preference,
         IsHibernating = IsHibernating,
         Host = node.Settings.Attached.Host,
@@ -109,6 +110,7 @@ internal sealed class NodeInspector(
         StateBytes = machine.Quota.StateBytes,
         LacksSpace = machine.Quota.IsShort,
         FoundTampering = Findings.Count > 0,
+        Jobs = node.Settings.Attached.Jobs,
         BackupAge = Backup() is { } backup ? TimeSince(node.Now - backup.Age) : null,
     };
 
@@ -125,6 +127,7 @@ internal sealed class NodeInspector(
                 FirstIndex = state.Log.FirstIndex,
                 Receipt = signed?.ReceiptOf(entries),
                 WithoutChanges = machine.WithoutChanges(entries),
+                HasJsonCommands = machine.Capabilities.Commands?.AreJson == true,
             },
             node.Self);
         if (from <= state.Log.InMemoryAfter.Index) reader.Read(from, entries => Reply([.. reader.Fitting(entries).Take(limit)]));

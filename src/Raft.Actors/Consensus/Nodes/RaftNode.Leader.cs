@@ -26,6 +26,7 @@ internal sealed partial class RaftNode
         };
         var proposals = new ProposalQueue(state, InheritedBytes(), salt, _settings, _handlers.Parts.Shared.Pending);
         var leader = new Leadership(state, proposals, _handlers, OnOwnWriteDurable);
+        _settings.Attached.Jobs?.Open();
         Timers.Cancel(ElectionTimeout.Instance);
         Become(LeaderBehaviour(leader));
         var role = new RoleState(RaftRole.Leader)
@@ -67,7 +68,10 @@ internal sealed partial class RaftNode
             case AppendAccepted reply when reply.Term == Term: OnAccepted(leader, reply); return true;
             case AppendRejected reply when reply.Term == Term: OnRejected(leader, reply); return true;
             case SnapshotReceived reply when reply.Term == Term: OnReceived(leader, reply); return true;
-            case HeartbeatDue: OnHeartbeatDue(leader); return true;
+            case HeartbeatDue:
+                OnHeartbeatDue(leader);
+                ResumeWork(leader);
+                return true;
             case LeaseLeadership when !Cluster.IsDrill(): OnLeaseLeadership(leader); return true;
             case GetCommitPosition { HoldMilliseconds: not 0 } get:
                 _handlers.Archive.OnGetPosition(get);
@@ -96,7 +100,7 @@ internal sealed partial class RaftNode
     {
         if (leader.State.Pace.Waits(CommitIndex)) return;
         var room = (long)DurableJournal.MaxAppendsPerWrite * _settings.MaxAppendBytes;
-        while (room > 0 && leader.Proposals.PendingProposals > 0 && !IsTransferring)
+        while (room > 0 && leader.Proposals.PendingProposals > 0 && !_handlers.Transfer.HoldsCommands)
         {
             var batch = leader.Proposals.DrainBatch(_log.LastIndex, Now);
             leader.Replicator.Append(batch);
@@ -228,5 +232,12 @@ internal sealed partial class RaftNode
     {
         _context.Answer(leader.Lease.Grant());
         if (leader.Lease.NeedsNewTerm && MayTakeOver) BecomeCandidate(isTransfer: true);
+    }
+
+    /// <summary>Scripts ask for no lease, so the leader looks for such work itself.</summary>
+    private void ResumeWork(Leadership leader)
+    {
+        if (_state.Leads(leader.State.Term) && leader.Lease.HasEndedWorkInVain() && MayTakeOver)
+            BecomeCandidate(isTransfer: true);
     }
 }

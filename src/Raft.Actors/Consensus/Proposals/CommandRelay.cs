@@ -68,7 +68,7 @@ internal sealed class CommandRelay
     {
         if (_hasEnded || _machine.HasDiverged) return;
         while (_decided.TryDequeue(out var decided)) Accept(decided.Resolutions);
-        if (_accepted.Count == 0 || _transfer.IsUnderWay) return;
+        if (_accepted.Count == 0 || _transfer.HoldsCommands) return;
         _machine.TellAdapter(new DecideCommands(_accepted));
         _accepted = [];
     }

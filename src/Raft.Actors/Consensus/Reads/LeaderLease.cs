@@ -26,11 +26,15 @@ internal sealed class LeaderLease(NodeContext node, IRaftState state, LeaderStat
     public bool NeedsNewTerm =>
         transfer.HasSentTimeoutNow && !transfer.IsUnderWay && leader.HasQuorum(state.Members.Current, node.Now);
 
+    /// <summary>Whether a transfer that failed has ended work, which begins at most once in a term.</summary>
+    public bool HasEndedWorkInVain() => !transfer.IsUnderWay && !transfer.TryResumeWork() && node.Now >= leader.LeasedUntil
+        && leader.HasQuorum(state.Members.Current, node.Now);
+
     /// <summary>Leases the leadership to work of this process. Before that has ended, the leader makes nobody campaign.</summary>
     public LeadershipLease Grant()
     {
         _isUsed = true;
-        if (transfer.IsUnderWay || !IsHeld) return LeadershipLease.None;
+        if (!transfer.TryResumeWork() || !IsHeld) return LeadershipLease.None;
         leader.LeasedUntil = leader.Lease.ConfirmedAt!.Value + node.Settings.Lease;
         return new LeadershipLease(state.Term, leader.LeasedUntil);
     }

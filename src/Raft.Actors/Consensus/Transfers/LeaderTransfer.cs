@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.State;
@@ -6,17 +8,32 @@ using Raft.Actors.State;
 namespace Raft.Actors.Transfers;
 
 /// <summary>
-/// Leadership transfer (dissertation §3.10): the leader stops appending commands, brings the target up to date, and makes it
-/// campaign at once with <see cref="TimeoutNow"/>. If the target is not elected within an election timeout, the leader continues.
+/// Leadership transfer (dissertation §3.10): once the work of its process has ended, the leader stops appending commands, brings
+/// the target up to date, and makes it campaign at once with <see cref="TimeoutNow"/>. If the target is not elected within an
+/// election timeout, the leader continues.
 /// <c>recordTime</c> appends the log time, which the successor would not know otherwise.
 /// </summary>
 internal sealed class LeaderTransfer(
     NodeContext node, IRaftState state, LeaderState leader, DurableSender send, LeadershipTransfer transfer, Action recordTime)
 {
+    /// <summary>Until when a transfer waits for the work; null unless this leader has closed the jobs.</summary>
+    private TimeSpan? _workDeadline;
+
     public bool IsUnderWay => transfer.IsUnderWay;
 
     /// <summary>Whether this leader has sent <see cref="TimeoutNow"/> in its term.</summary>
     public bool HasSentTimeoutNow { get; private set; }
+
+    private LeaderJobs? Jobs => node.Settings.Attached.Jobs;
+
+    /// <summary>Lets work begin again after a transfer that has failed, unless that transfer has ended some.</summary>
+    /// <returns>Whether work may begin in this term.</returns>
+    public bool TryResumeWork()
+    {
+        if (IsUnderWay || (_workDeadline is not null && Jobs?.TryReopen() == false)) return false;
+        _workDeadline = null;
+        return true;
+    }
 
     public void OnTransferLeadership(TransferLeadership request)
     {
@@ -65,18 +82,35 @@ internal sealed class LeaderTransfer(
     /// </summary>
     public void PursueTransfer()
     {
-        if (transfer.Target is not { } target || leader.Followers[target].Match < state.Log.LastIndex) return;
-        if (node.Now < leader.LeasedUntil) return;
+        if (transfer.Target is not { } target || (transfer.AwaitsWork && !TryHoldCommands())) return;
+        if (leader.Followers[target].Match < state.Log.LastIndex || node.Now < leader.LeasedUntil) return;
         HasSentTimeoutNow = true;
         node.Peers[target].Tell(new TimeoutNow(state.Cluster, node.Id, state.Term));
     }
 
     private void BeginTransfer(NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
-        recordTime();
         transfer.Begin(target, requesters);
-        node.Schedule(TransferDeadline.Instance, node.Settings.ElectionTimeoutMax);
+        _workDeadline = node.Now + node.Settings.LeaderWorkTimeout;
+        Jobs?.Close();
         PursueTransfer();
+        if (transfer.AwaitsWork)
+            node.Schedule(TransferDeadline.Instance, node.Settings.LeaderWorkTimeout + node.Settings.ElectionTimeoutMax);
+    }
+
+    /// <returns>False while the transfer waits for the work.</returns>
+    private bool TryHoldCommands()
+    {
+        if (Jobs is { AreRunning: true })
+        {
+            if (node.Now < _workDeadline) return false;
+            node.Logger.Warning(LeaderJobs.Overdue(node.Settings));
+        }
+
+        recordTime();
+        transfer.AwaitsWork = false;
+        node.Schedule(TransferDeadline.Instance, node.Settings.ElectionTimeoutMax);
+        return true;
     }
 
     private (TransferRefusal Kind, string Reason)? WhyNot(NodeId? target) => target switch

@@ -35,6 +35,12 @@ internal sealed class LeadershipTransfer(RaftSettings settings, Func<bool> isUnf
     /// <summary>Whether a transfer is under way.</summary>
     public bool IsUnderWay => Target is not null;
 
+    /// <summary>Whether the transfer waits for the work of this process to end. That work may still need to write.</summary>
+    public bool AwaitsWork { get; set; }
+
+    /// <summary>Whether commands wait, so that the target can catch up.</summary>
+    public bool HoldsCommands => IsUnderWay && !AwaitsWork;
+
     /// <summary>This node's leadership preference. A node that can't accept commands lets the others lead.</summary>
     public LeadershipPreference Preference =>
         _isLeaving || settings.WhyReadOnly() is not null || isUnfit()
@@ -56,7 +62,7 @@ internal sealed class LeadershipTransfer(RaftSettings settings, Func<bool> isUnf
     /// <summary>Starts a transfer.</summary>
     public void Begin(NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
-        Target = target;
+        (Target, AwaitsWork) = (target, true);
         _requesters.Clear();
         _requesters.AddRange(requesters);
     }

@@ -33,6 +33,9 @@ internal sealed record NodeAttachments
     /// <summary>Null if the service has no automatic backups.</summary>
     public NodeArchiving? Archiving { get; init; }
 
+    /// <summary>The work that the process does while the node leads; null where there can be none.</summary>
+    public LeaderJobs? Jobs { get; init; }
+
     public INodeKeys? Keys { get; init; }
 
     /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>

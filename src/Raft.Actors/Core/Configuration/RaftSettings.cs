@@ -200,6 +200,10 @@ public sealed partial class RaftSettings
     [Flag("raft.transfer-at-shutdown")]
     public bool IsTransferAtShutdownOn { get; private init; }
 
+    /// <summary>How long a planned change of the leader waits for the old leader's work to end.</summary>
+    [Duration("raft.leader-work-timeout")]
+    public TimeSpan LeaderWorkTimeout { get; private init; }
+
     /// <summary>How long the group remembers an unused session, in log time (dissertation §6.3).</summary>
     [Duration("raft.session-timeout")]
     public TimeSpan SessionTimeout { get; private init; }

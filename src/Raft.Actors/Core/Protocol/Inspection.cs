@@ -122,6 +122,9 @@ public sealed record NodeStatus(
     /// <summary>The tampering with a signed log that the node has found since its start, as sentences; null if nothing.</summary>
     public string? TamperAlarm { get; init; }
 
+    /// <summary>Names the services and scripts for the leader that fail in the node's process; null if none does.</summary>
+    public string? LeaderWorkAlarm { get; init; }
+
     /// <summary>
     /// Names the command or query from which the state machine has not returned within <c>raft.apply-timeout</c>; null if there
     /// is none.
@@ -279,6 +282,9 @@ public sealed record LogPage(
 
     /// <summary>The applied commands that published no change, as far as the node still knows.</summary>
     internal IReadOnlyList<LogIndex> WithoutChanges { get; init; } = [];
+
+    /// <summary>Whether the library writes the commands of the group as JSON.</summary>
+    internal bool HasJsonCommands { get; init; }
 }
 
 /// <summary>How much a state may grow until it reaches its quota.</summary>

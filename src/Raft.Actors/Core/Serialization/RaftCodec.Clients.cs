@@ -232,6 +232,7 @@ internal static partial class RaftCodec
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
         foreach (var limit in m.Limits) proto.Limits.Add(ToProto(limit));
         if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
+        if (m.LeaderWorkAlarm is { } failing) proto.LeaderWorkAlarm = failing;
         if (m.ApplyAlarm is { } stuck) proto.ApplyAlarm = stuck;
         if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
         proto.HasDiverged = m.HasDiverged;
@@ -278,6 +279,7 @@ internal static partial class RaftCodec
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
         Limits = Map(p.Limits, FromProto),
         TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
+        LeaderWorkAlarm = p.HasLeaderWorkAlarm ? p.LeaderWorkAlarm : null,
         ApplyAlarm = p.HasApplyAlarm ? p.ApplyAlarm : null,
         DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,
         HasDiverged = p.HasDiverged,
@@ -337,6 +339,7 @@ internal static partial class RaftCodec
         LastIndex = m.LastIndex.Value,
         Receipt = ToProto(m.Receipt),
         WithoutChanges = { m.WithoutChanges.Select(index => index.Value) },
+        HasJsonCommands = m.HasJsonCommands,
 
         // Omitted if nothing is compacted, as in versions without snapshots.
         FirstIndex = m.FirstIndex > LogIndex.Zero.Next() ? m.FirstIndex.Value : 0,
@@ -347,6 +350,7 @@ internal static partial class RaftCodec
     {
         FirstIndex = LogIndex.Max(new LogIndex(p.FirstIndex), LogIndex.Zero.Next()),
         Receipt = FromProto(p.Receipt),
+        HasJsonCommands = p.HasJsonCommands,
         WithoutChanges = [.. p.WithoutChanges.Select(index => new LogIndex(index))],
     };
 }

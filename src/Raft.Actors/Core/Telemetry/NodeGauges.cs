@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Telemetry;
@@ -29,6 +30,7 @@ internal sealed class NodeGauges
         Observe(meter, "raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
         Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
         Observe(meter, "raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
+        Observe(meter, "raft.alarm.leader_work", null, "1 while work for the leader fails.", n => n.Jobs?.Alarm is null ? 0 : 1);
         Observe(meter, "raft.alarm.apply", null, "1 while the state machine hangs.", _ => Alarms?.IsStuck == true ? 1 : 0);
         Observe(meter, "raft.alarm.divergence", null, "1 while replicas differ.", _ => Alarms?.Differing.Any() == true ? 1 : 0);
         meter.CreateObservableGauge(
@@ -157,6 +159,9 @@ internal sealed record NodeReading(
 
     /// <summary>Whether it has found tampering with a signed log.</summary>
     public bool FoundTampering { get; init; }
+
+    /// <summary>The work for the leader, which can fail while the node gets no message.</summary>
+    public LeaderJobs? Jobs { get; init; }
 
     /// <summary>Returns the present age of the backups on any thread, as it rises without messages too; null for none.</summary>
     public Func<TimeSpan>? BackupAge { get; init; }

@@ -49,6 +49,7 @@ public sealed record GroupSummary(
     [
         node.TamperAlarm is { } found ? $"{node.NodeId} reports tampering: {found}" : null,
         node.ApplyAlarm, node.DivergenceAlarm, node.SpaceAlarm,
+        node.LeaderWorkAlarm is { } failing ? $"On {node.NodeId}: {failing}" : null,
     ];
 
     private static string? ProblemOf(NodeView seen) =>

@@ -13,6 +13,11 @@ internal static class AlarmRule
                 $"{node.NodeId} reports: {node.TamperAlarm}",
                 $"Keep all data folders and the log of {node.NodeId}, which holds the evidence. Then follow docs/signed-log.md.");
         foreach (var finding in OfStateMachines(nodes)) yield return finding;
+        foreach (var node in nodes.Where(node => node.LeaderWorkAlarm is not null))
+            yield return new Topic("leader work").About(node.NodeId).Problem(
+                $"On {node.NodeId}: {node.LeaderWorkAlarm}",
+                $"The log of {node.NodeId} has the reason. A service is retried by itself; a script runs again when the leader "
+                + "changes, as after raft transfer.");
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
             yield return new Topic("space").About(node.NodeId).Problem(
                 node.SpaceAlarm!,

@@ -6,7 +6,8 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>
 /// A background service that runs only on the leader of a Raft group. Every process of the group registers it with
-/// <c>AddHostedService</c>; see <see cref="RaftGroup.RunAsLeaderAsync"/> for what that guarantees.
+/// <c>AddHostedService</c>; see
+/// <see cref="RaftGroup.RunAsLeaderAsync(Func{Term, CancellationToken, Task}, CancellationToken)"/> for what that guarantees.
 /// </summary>
 /// <example>
 /// <code>
@@ -21,15 +22,17 @@ namespace Raft.Actors.Hosting;
 /// }
 /// </code>
 /// </example>
-/// <param name="group">The group.</param>
+/// <param name="group">The group. In a service with several, name it with <c>[FromKeyedServices]</c>.</param>
 public abstract class LeaderService(RaftGroup group) : BackgroundService
 {
-    /// <summary>The work of the leader. When it returns, it does not run again in this process.</summary>
+    /// <summary>
+    /// The work of the leader. When it returns, it does not run again in this process; when it throws, it is retried.
+    /// </summary>
     /// <param name="term">The leader's term, which is higher for each later leader.</param>
-    /// <param name="cancellationToken">Cancelled when the node stops leading, or the host stops.</param>
+    /// <param name="cancellationToken">Cancelled when the node stops or is about to stop leading, or the host stops.</param>
     protected abstract Task ExecuteAsLeaderAsync(Term term, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
     protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        group.RunAsLeaderAsync(ExecuteAsLeaderAsync, stoppingToken);
+        group.RunAsLeaderAsync(GetType().Name, ExecuteAsLeaderAsync, stoppingToken);
 }

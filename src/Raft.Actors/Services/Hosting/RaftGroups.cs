@@ -198,6 +198,8 @@ public sealed class RaftGroups : IExtension
     private InvalidOperationException NoSuchGroup(string? name)
     {
         var names = _groups.Defaults.Any() ? $"there are {string.Join(", ", _groups.Defaults)}" : "WithRaft names none";
-        return new(name is null ? $"Specify the Raft group: {names}." : $"There is no Raft group {name}: {names}.");
+        return new(name is not null ? $"There is no Raft group {name}: {names}."
+            : $"Specify the Raft group: {names}. Pass its name, or put [FromKeyedServices(\"NAME\")] on the parameter that takes "
+                + "it. A LeaderService that has run before must keep its group, whose terms it has used.");
     }
 }

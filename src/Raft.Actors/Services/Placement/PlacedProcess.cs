@@ -61,7 +61,7 @@ internal sealed class PlacedProcess : ICatalogEnvironment
     {
         using var stop = new CancellationTokenSource();
         _system.RegisterOnTermination(stop.Cancel);
-        await _systemNode.RunAsLeaderAsync((_, leads) => work(leads), stop.Token)
+        await _systemNode.RunUnderLeaseAsync((_, leads) => work(leads), stop.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     });
 

@@ -121,7 +121,7 @@ internal sealed class PlacedSet(string name, Lazy<PlacedGroups> placed) : IPlace
     public async Task RunAsPlannerAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         await Follower.WhenAsync(() => Follower.Reader.Table is not null, cancellationToken).ConfigureAwait(false);
-        await Groups.SystemNode.RunAsLeaderAsync((_, leads) => work(leads), cancellationToken).ConfigureAwait(false);
+        await Groups.SystemNode.RunUnderLeaseAsync((_, leads) => work(leads), cancellationToken).ConfigureAwait(false);
     }
 
     private SetNote NoteIn(PlacementTable? table) =>

@@ -41,7 +41,7 @@ internal static class GatewayCommand
               RAFT_LOG_FORMAT             text or json; default: text
               OTEL_EXPORTER_OTLP_ENDPOINT and other OpenTelemetry variables
                                           where to send traces, metrics and logs; default: nowhere
-            SIGTERM and Ctrl-C stop it.
+            SIGTERM, SIGHUP, SIGQUIT and Ctrl-C stop it.
             """);
         command.SetServerAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
         return command;

@@ -60,7 +60,7 @@ internal static class NodeCommand
               OTEL_EXPORTER_OTLP_ENDPOINT and other OpenTelemetry variables
                                           where to send traces, metrics and logs; default: nowhere
               RAFT_...                    any other setting: RAFT_LEASE_READS sets raft.lease-reads. See docs/configure.md
-            SIGTERM and Ctrl-C stop it.
+            SIGTERM, SIGHUP, SIGQUIT and Ctrl-C stop it.
             """);
         AddAction(command, environment);
         return command;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Programs.Hosting;
 
 namespace Raft.Host.Commands.Running;
 
@@ -10,5 +11,9 @@ internal static class ServerAction
     /// of a start is synchronous, so SIGTERM would kill a process that already serves.
     /// </summary>
     public static void SetServerAction(this Command command, Func<ParseResult, CancellationToken, Task<int>> action) =>
-        command.SetAction((parsed, stop) => Task.Run(() => action(parsed, stop), CancellationToken.None));
+        command.SetAction(async (parsed, stop) =>
+        {
+            using var signals = new StopSignals(stop);
+            return await Task.Run(() => action(parsed, signals.Token), CancellationToken.None).ConfigureAwait(false);
+        });
 }

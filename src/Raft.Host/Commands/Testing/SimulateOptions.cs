@@ -43,6 +43,7 @@ internal sealed class SimulateOptions
 
     private readonly Option<string> _workload = Text(
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; leases, with locks and transactions; "
+        + "jobs, where each leader runs work that takes time to end; "
         + "singletons, which hold the lease for Akka.Cluster; "
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
@@ -139,6 +140,7 @@ internal sealed class SimulateOptions
         (string Name, Func<Func<Workload>> Get)[] all =
         [
             (SimulatePlan.KeyValue, () => standard.Workload),
+            ("jobs", () => () => new JobsWorkload()),
             ("leases", () => LeaseWorkload.Create),
             ("singletons", () => LeaseWorkload.WithSingletons),
             ("actors", () => Accounts.Simulation.ToOptions().Workload),

@@ -19,6 +19,15 @@ internal sealed class Invoices(RaftGroup group, IBilling billing) : LeaderServic
     }
 }
 
+internal sealed class Reports([FromKeyedServices("orders")] RaftGroup group, IBilling billing) : LeaderService(group)
+{
+    protected override async Task ExecuteAsLeaderAsync(Term term, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
+        while (await timer.WaitForNextTickAsync(cancellationToken)) await billing.SendDueInvoicesAsync(term, cancellationToken);
+    }
+}
+
 internal sealed class Mail(RaftGroup group, IMailServer server) : EffectService(group)
 {
     protected override Task DeliverAsync(Effect effect, CancellationToken cancellationToken) =>

@@ -82,6 +82,54 @@ public sealed class RoleHooksTests : IDisposable
         }
     }
 
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task At_a_transfer_the_follower_script_of_the_old_leader_runs_while_it_still_leads()
+    {
+        await using var cluster = await StartAsync(nodes: 3);
+        var old = await cluster.WaitForLeaderAsync(CancellationToken.None);
+        await LinesAsync(lines => lines.Any(l => l.Role == "leader"));
+
+        var done = await old.Group.TransferLeadershipAsync(null, Patience);
+
+        var lines = await LinesAsync(lines => lines.Any(l => l.Role == "leader" && l.Term == done.Term.Value));
+        Assert.Contains(
+            new Line("follower", done.From.Value, done.Term.Value - 1, Leader: ""),
+            lines.SkipWhile(l => l.Role != "leader").TakeWhile(l => l.Term < done.Term.Value));
+    }
+
+    [Fact]
+    public async Task A_script_that_fails_is_named_by_the_status()
+    {
+        await using var cluster = await StartAsync(nodes: 1, "[ $RAFT_ROLE = follower ]");
+
+        var status = await Eventually.GetAsync(
+            () => cluster.Nodes[0].Group.GetStatusAsync(Patience), seen => seen.LeaderWorkAlarm is not null);
+
+        Assert.Equal("RAFT_ON_LEADER exited with code 1.", status.LeaderWorkAlarm);
+    }
+
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData("HUP")]
+    [InlineData("QUIT")]
+    public async Task Each_signal_that_asks_a_leader_to_end_runs_its_follower_script(string signal)
+    {
+        var ports = RaftProcess.FreePorts(2);
+        var script = HookScript.Write(_folder, "hook", $"echo $RAFT_ROLE >> {Log}; echo done");
+        await using var node = await RaftProcess.StartAsync("RAFT_ON_LEADER: done", ["node"], new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = _folder.File("n1"),
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{ports}",
+            ["RAFT_HTTP"] = $"127.0.0.1:{ports + 1}",
+            ["SCRIPT_LEADER_PATH"] = script,
+            ["SCRIPT_FOLLOWER_PATH"] = script,
+        });
+
+        Assert.Equal(0, await node.SignalAsync(signal));
+
+        Assert.Equal(["leader", "follower"], (await File.ReadAllLinesAsync(Log)).TakeLast(2));
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_script_that_hangs_delays_neither_an_election_nor_a_write_and_ends_with_the_node()
     {

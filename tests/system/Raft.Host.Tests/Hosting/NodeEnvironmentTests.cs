@@ -115,6 +115,41 @@ public sealed class NodeEnvironmentTests
             () => Read(("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=a:1"), ("RAFT_DATA", data))).Message,
         StringComparison.Ordinal);
 
+    [Fact]
+    public void The_variables_of_the_FastAPI_service_set_the_scripts_and_the_timing()
+    {
+        var options = Sole(
+            ("SCRIPT_LEADER_PATH", "/bin/sh"), ("SCRIPT_FOLLOWER_PATH", "/bin/cat"), ("ELECTION_TIMEOUT_LOWER_MILLIS", "3000"),
+            ("ELECTION_TIMEOUT_UPPER_MILLIS", "5000"), ("HEARTBEAT_REPEAT_MILLIS", "500"));
+
+        Assert.Equal(
+            Sole(
+                ("RAFT_ELECTION_TIMEOUT_MIN", "3000ms"), ("RAFT_ELECTION_TIMEOUT_MAX", "5000ms"),
+                ("RAFT_HEARTBEAT_INTERVAL", "500ms")).Overrides,
+            options.Overrides);
+        Assert.Equal(("/bin/sh", "/bin/cat"), (options.Hooks.OnLeader, options.Hooks.OnFollower));
+    }
+
+    [Theory]
+    [InlineData("500", "1s", "HEARTBEAT_REPEAT_MILLIS and RAFT_HEARTBEAT_INTERVAL are both set")]
+    [InlineData("1s", null, "HEARTBEAT_REPEAT_MILLIS: '1s' is not a number of milliseconds")]
+    public void Such_a_variable_is_refused_beside_our_own_or_with_a_unit(string theirs, string? ours, string why) =>
+        Assert.StartsWith(
+            why,
+            Assert.Throws<BadVariableException>(
+                () => Sole(("HEARTBEAT_REPEAT_MILLIS", theirs), ("RAFT_HEARTBEAT_INTERVAL", ours))).Message,
+            StringComparison.Ordinal);
+
+    [Fact]
+    public void An_error_names_such_a_variable_if_it_was_set() => Assert.Equal(
+        "HEARTBEAT_REPEAT_MILLIS exceeds RAFT_ELECTION_TIMEOUT_MIN.",
+        ServiceVariables.NameIn(
+            "RAFT_HEARTBEAT_INTERVAL exceeds RAFT_ELECTION_TIMEOUT_MIN.",
+            name => name == "HEARTBEAT_REPEAT_MILLIS" ? "5" : null));
+
+    private static NodeOptions Sole(params (string Name, string? Value)[] variables) =>
+        Read([("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=a:1"), .. variables]);
+
     private static NodeOptions Read(string? preference) =>
         Read(("RAFT_NODE_ID", "n1"), ("RAFT_MEMBERS", "n1=127.0.0.1:4053"), (Preference, preference));
 

@@ -3,6 +3,8 @@ using Petabridge.Cmd;
 using Petabridge.Cmd.Host;
 using Raft.Host.Inspection;
 using Raft.Host.Tests.Http;
+using Raft.Programs.Configuration;
+using Raft.Programs.Hosting;
 using Xunit;
 
 namespace Raft.Host.Tests.Inspection;
@@ -43,6 +45,20 @@ public sealed class PbmAdapterTests : IClassFixture<SharedNode>, IDisposable
     }
 
     [Theory]
+    [InlineData("", null, "127.0.0.1:9110 False")]
+    [InlineData("petabridge.cmd.enabled = on", null, "127.0.0.1:9110 True")]
+    [InlineData("petabridge.cmd { enabled = off, port = 1 }", "9111", "127.0.0.1:9111 True")]
+    [InlineData("petabridge.cmd.host = \"10.0.0.1\"", "9111", "10.0.0.1:9111 True")]
+    public void It_listens_on_loopback_unless_a_file_names_a_host_and_the_variable_enables_it(
+        string file, string? port, string expected)
+    {
+        var pbm = PetabridgeTools.Configure(file, new Variables(_ => port)).GetConfig("petabridge.cmd");
+
+        Assert.Equal(expected, $"{pbm.GetString("host")}:{pbm.GetString("port")} {pbm.GetBoolean("enabled")}");
+    }
+
+    [Theory]
+    [InlineData("status", "n1 is leader")]
     [InlineData("status -n n1", "n1 is leader")]
     [InlineData("members", "voter")]
     [InlineData("log -f 1", "no-op")]

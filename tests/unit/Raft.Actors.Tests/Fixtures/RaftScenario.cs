@@ -77,6 +77,8 @@ public abstract partial class RaftScenario : PatientTestKit
 
     private protected NodeClient Client { get; }
 
+    private protected LeaderJobs Jobs { get; } = new();
+
     /// <summary>What the host says about the node's disk; null while it works.</summary>
     private protected string? WhyReadOnly { get; set; }
 
@@ -210,12 +212,13 @@ public abstract partial class RaftScenario : PatientTestKit
             raft { node-id = n1, members = [{{list}}], cluster-id = {{Cluster}}, pre-vote = off, check-quorum = off }
             akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
             """);
-        return new RaftSettings(
+        var read = new RaftSettings(
             ConfigurationFactory.ParseString(settings).WithFallback(config).WithFallback(RaftConfig.Reference))
         {
             JournalLoss = loss,
             Recovery = recovery,
             WhyReadOnly = () => WhyReadOnly,
         };
+        return read.Attach(read.Attached with { Jobs = Jobs });
     }
 }

@@ -42,10 +42,9 @@ internal sealed record Command(string Name, string[] Words);
 
 internal sealed class CommandArgumentCollection(CommandDefinition definition, Command command)
 {
-    public IEnumerable<string> ArgumentValues(string name) =>
-        command.Words.Chunk(2)
-            .Where(pair => pair[0] == definition.Arguments.Single(argument => argument.Name == name).Switch)
-            .Select(pair => pair[1]);
+    /// <summary>Null for a switch that was omitted.</summary>
+    public IEnumerable<string>? ArgumentValues(string name) => command.Words.Chunk(2).ToLookup(pair => pair[0], pair => pair[1])
+        .SingleOrDefault(given => given.Key == definition.Arguments.Single(argument => argument.Name == name).Switch);
 }
 
 internal record CommandResponse(string Msg, bool Final = true);

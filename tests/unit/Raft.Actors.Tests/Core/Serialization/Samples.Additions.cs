@@ -6,9 +6,14 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
-    /// <summary>Puts a probe that names its release before the earlier samples.</summary>
+    /// <summary>Puts failing work, a log of JSON, and a probe that names its release before the earlier samples.</summary>
     private static object[] WithRelease(IReadOnlyList<object> earlier) =>
-        [earlier.OfType<LinkProbe>().First() with { Release = 6 }, .. earlier];
+    [
+        earlier.OfType<NodeStatus>().First() with { LeaderWorkAlarm = "It fails." },
+        earlier.OfType<LogPage>().First() with { HasJsonCommands = true },
+        earlier.OfType<LinkProbe>().First() with { Release = 6 },
+        .. earlier,
+    ];
 
     /// <summary>What the owners and the lifetime of idempotency keys add, before the earlier samples.</summary>
     private static object[] WithKeyLifetime(IReadOnlyList<object> earlier)
