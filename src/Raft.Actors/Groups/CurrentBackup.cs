@@ -17,6 +17,8 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
     /// <summary>How often a node is asked whether it has caught up.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    private readonly GroupNodes _nodes = group.Inspection.Nodes;
+
     /// <inheritdoc cref="RaftGroupExtensions.OpenCurrentBackupAsync"/>
     public async Task<RaftBackup> OpenAsync(NodeId? node, CancellationToken cancellationToken)
     {
@@ -47,7 +49,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
             var leader = await group.GetMembersAsync(wait, cancellationToken).ConfigureAwait(false);
             if (leader.ClusterId != source.ClusterId)
                 throw Refused($"{source.NodeId} is of cluster {source.ClusterId}, and the leader of {leader.ClusterId}.");
-            return await group.Inspection.Nodes.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
+            return await _nodes.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -2,7 +2,6 @@ using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
 namespace Raft.Actors.Groups;
@@ -15,15 +14,6 @@ public interface IRaftGroup
 {
     /// <summary>This process's node; null if it has none.</summary>
     NodeId? Self { get; }
-
-    /// <summary>Inspects the processes of the group: their actors, disks, clocks and connections.</summary>
-    internal GroupInspection Inspection { get; }
-
-    /// <summary>
-    /// The <c>Scope</c> of the Meter of this process's node. It distinguishes the node's metrics from those of other nodes in the
-    /// process; null if the process has no node.
-    /// </summary>
-    internal NodeScope? Scope { get; }
 
     /// <summary>
     /// The changes that this process's node applies: what the state machine publishes with its commands. Null if the process has

@@ -21,7 +21,7 @@ namespace Raft.Actors.Groups;
 /// await using var client = gateway.CreateClient();
 /// </code>
 /// </example>
-public sealed class RaftGateway : IRaftGroup
+public sealed class RaftGateway : IRaftGroup, IInspectedGroup
 {
     private readonly ActorSystem _system;
     private readonly GroupNodes _nodes;
@@ -66,9 +66,9 @@ public sealed class RaftGateway : IRaftGroup
 
     internal GroupInspection Inspection { get; }
 
-    GroupInspection IRaftGroup.Inspection => Inspection;
+    GroupInspection IInspectedGroup.Inspection => Inspection;
 
-    NodeScope? IRaftGroup.Scope => null;
+    NodeScope? IInspectedGroup.Scope => null;
 
     /// <inheritdoc/>
     public ChangeLog? Changes => null;

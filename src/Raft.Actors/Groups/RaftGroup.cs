@@ -32,7 +32,7 @@ namespace Raft.Actors.Groups;
 /// await using var client = group.CreateClient();
 /// </code>
 /// </example>
-public sealed class RaftGroup : IRaftGroup
+public sealed class RaftGroup : IRaftGroup, IInspectedGroup
 {
     private const int MaxFailedEffects = 1000;
 
@@ -84,7 +84,7 @@ public sealed class RaftGroup : IRaftGroup
 
     internal NodeScope? Scope => field ?? _moving?.Find()?.Scope;
 
-    NodeScope? IRaftGroup.Scope => Scope;
+    NodeScope? IInspectedGroup.Scope => Scope;
 
     /// <summary>Starts the node, which recovers from its journal and then joins its group. Returns at once.</summary>
     /// <param name="system">
@@ -171,7 +171,7 @@ public sealed class RaftGroup : IRaftGroup
 
     internal GroupInspection Inspection { get; }
 
-    GroupInspection IRaftGroup.Inspection => Inspection;
+    GroupInspection IInspectedGroup.Inspection => Inspection;
 
     /// <inheritdoc/>
     public RaftMonitor Monitor => _monitor.Value;

@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Groups;
 
-/// <summary>Operations of several steps on any <see cref="IRaftGroup"/>.</summary>
+/// <summary>Operations of several steps on an <see cref="IRaftGroup"/>.</summary>
 public static class RaftGroupExtensions
 {
     /// <summary>
@@ -18,6 +18,7 @@ public static class RaftGroupExtensions
     /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="NodeDownException">The node is unavailable.</exception>
+    /// <exception cref="NotSupportedException">The group is an application's own class.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public static Task<RaftBackup> OpenCurrentBackupAsync(
         this IRaftGroup group, TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default)

@@ -12,7 +12,7 @@ namespace Raft.Host.Dev;
 /// The group behind the API of a <c>raft dev</c> node, which outlives the node. While the node runs, it reports its own status;
 /// the other nodes are seen through the observer, whose links are never cut.
 /// </summary>
-internal sealed class DevGroup(DevNode node, RaftGateway observer, SlowMotion motion) : IRaftGroup
+internal sealed class DevGroup(DevNode node, RaftGateway observer, SlowMotion motion) : IInspectedGroup
 {
     /// <inheritdoc/>
     public NodeId? Self => node.Id;

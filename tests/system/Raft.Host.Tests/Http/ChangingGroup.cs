@@ -9,7 +9,7 @@ using Raft.Actors.Watching;
 namespace Raft.Host.Tests.Http;
 
 /// <summary>The group of a real node, but a test says what becomes of its members.</summary>
-internal sealed class ChangingGroup(RaftGroup group) : IRaftGroup
+internal sealed class ChangingGroup(RaftGroup group) : IInspectedGroup
 {
     /// <summary>Answers a change, or throws. The default answers with the last of <see cref="Seen"/>.</summary>
     public Func<MembersChange, NodeStatus>? OnChange { get; init; }
