@@ -46,7 +46,7 @@ public sealed class RaftKeyValueClient : IDisposable
     public Coordinator Coordinator { get; }
 
     /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
-    public ICoordinationStore AsCoordinationStore() => new HttpCoordination(Leases, Locks, _calls);
+    internal ICoordinationStore AsCoordinationStore() => new HttpCoordination(Leases, Locks, _calls);
 
     /// <summary>Returns the value of a key; null if the key does not exist.</summary>
     public async Task<StoredValue?> GetAsync(string key, CancellationToken cancellationToken = default)

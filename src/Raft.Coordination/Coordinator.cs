@@ -3,25 +3,30 @@ using System.Runtime.CompilerServices;
 namespace Raft.Coordination;
 
 /// <summary>
-/// Leases that are kept alive, locks and elections, on any <see cref="ICoordinationStore"/>, whose exceptions the methods throw.
+/// Leases that are kept alive, locks and elections, through a client of the store, whose exceptions the methods throw.
 /// Contenders get a lock in the order of their arrival, without polling. Locks are not reentrant: each handle has its own lease.
 /// Thread-safe.
 /// </summary>
-/// <param name="store">The store.</param>
-/// <param name="time">The monotonic clock and the timers; null for those of the system.</param>
-public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = null)
+public sealed class Coordinator
 {
+    private readonly StoreRequests _requests;
+
+    /// <param name="store">The store.</param>
+    /// <param name="time">The monotonic clock and the timers; null for those of the system.</param>
 #pragma warning disable RS0030 // A holder must learn of its loss although its ActorSystem has stopped.
-    private readonly StoreRequests _requests = new(store, time ?? TimeProvider.System);
+    internal Coordinator(ICoordinationStore store, TimeProvider? time = null) =>
+        _requests = new(store, time ?? TimeProvider.System);
 #pragma warning restore RS0030
 
     /// <summary>The longest time between two renewals of a lease. It is never more than a third of the time to live.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
-    public TimeSpan RenewalInterval
+    internal TimeSpan RenewalInterval
     {
         get;
         init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(RenewalInterval));
     } = TimeSpan.MaxValue;
+
+    private ICoordinationStore Store => _requests.Store;
 
     /// <summary>Grants a lease, and keeps it alive until the handle is disposed.</summary>
     /// <param name="timeToLive">From 100 milliseconds to 3,650 days; well above the time that a change of leader takes.</param>
@@ -30,12 +35,12 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
     public async Task<LeaseHandle> KeepLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
         var sentAt = _requests.Time.GetTimestamp();
-        var id = await store.GrantLeaseAsync(timeToLive, cancellationToken).ConfigureAwait(false);
+        var id = await Store.GrantLeaseAsync(timeToLive, cancellationToken).ConfigureAwait(false);
 
         // The grant may have waited for an election, which has used up the time that the handle could trust.
         var now = _requests.Time.GetTimestamp();
         if (_requests.Time.GetElapsedTime(sentAt, now) > timeToLive / 2
-            && await store.KeepAliveAsync(id, cancellationToken).ConfigureAwait(false) is not null)
+            && await Store.KeepAliveAsync(id, cancellationToken).ConfigureAwait(false) is not null)
             sentAt = now;
         return new LeaseHandle(_requests, id, timeToLive, RenewalInterval, sentAt);
     }
@@ -82,7 +87,7 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
         catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw store.Unavailable($"The lock '{name}' was not acquired, because the store did not answer in time.");
+            throw Store.Unavailable($"The lock '{name}' was not acquired, because the store did not answer in time.");
         }
         finally
         {
@@ -105,7 +110,7 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
         {
             var (revision, wait) = (known ?? 0, known is null ? TimeSpan.Zero : StoreRequests.LongPoll);
             var holder = await _requests
-                .RetryAsync(() => store.WaitForHolderAsync(name, revision, wait, cancellationToken), cancellationToken)
+                .RetryAsync(() => Store.WaitForHolderAsync(name, revision, wait, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
             if ((holder?.Revision ?? 0) == known) continue;
             known = holder?.Revision ?? 0;
@@ -119,11 +124,11 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost, cancellationToken);
         var token = either.Token;
-        Task<LockState> WaitAsync() => store.WaitForLockAsync(
+        Task<LockState> WaitAsync() => Store.WaitForLockAsync(
             name, lease.Id, TimeSpan.FromTicks(Math.Clamp(attempt.ForHolders.Ticks, 0, StoreRequests.LongPoll.Ticks)), token);
         try
         {
-            var state = await _requests.RetryAsync(() => store.EnqueueAsync(name, lease.Id, value, token), token)
+            var state = await _requests.RetryAsync(() => Store.EnqueueAsync(name, lease.Id, value, token), token)
                 .ConfigureAwait(false);
             while (state.Status == LockStatus.Waiting && attempt.ForHolders > TimeSpan.Zero)
                 state = await _requests.RetryAsync(WaitAsync, token).ConfigureAwait(false);

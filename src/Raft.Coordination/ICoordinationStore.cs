@@ -5,7 +5,7 @@ namespace Raft.Coordination;
 /// running in the client: the caller owns the lease and keeps it alive. An election is a lock whose holder has a value.
 /// Implementations are thread-safe.
 /// </summary>
-public interface ICoordinationStore
+internal interface ICoordinationStore
 {
     /// <summary>Grants a lease. It lasts for at least its time to live from when this method was called.</summary>
     /// <param name="timeToLive">From 100 milliseconds to 3,650 days.</param>

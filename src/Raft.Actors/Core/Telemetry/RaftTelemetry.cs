@@ -1,11 +1,10 @@
 namespace Raft.Actors.Telemetry;
 
 /// <summary>
-/// The names of the library's metrics and traces. Listen with a <see cref="System.Diagnostics.Metrics.MeterListener"/>, an
-/// <see cref="System.Diagnostics.ActivityListener"/>, or OpenTelemetry: <c>AddMeter(RaftTelemetry.Name)</c> and
-/// <c>AddSource(RaftTelemetry.Name)</c>. Nothing is measured unless something listens.
+/// The names of the library's metrics and traces. Applications listen by these texts (docs/observe.md), so they must not change.
+/// Nothing is measured unless something listens.
 /// </summary>
-public static class RaftTelemetry
+internal static class RaftTelemetry
 {
     /// <summary>The name of the ActivitySource and of the Meters; each node in the process has its own Meter.</summary>
     public const string Name = "Raft.Akka";

@@ -33,7 +33,7 @@ public sealed class KeyValueClient(IRaftClient client)
     public Coordinator Coordinator => field ??= new Coordinator(AsCoordinationStore(), SpareTime.Instance);
 
     /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
-    public ICoordinationStore AsCoordinationStore() => new GroupCoordination(Leases, Locks);
+    internal ICoordinationStore AsCoordinationStore() => new GroupCoordination(Leases, Locks);
 
     /// <summary>Sets a key. If it had a lease or a time to live, it has none afterwards.</summary>
     /// <param name="key">1 to <see cref="KeyValueStore.MaxKeyBytes"/> bytes of UTF-8.</param>
