@@ -332,6 +332,11 @@ public sealed partial class RaftOptions
     /// </summary>
     public string? UnusedGroups { get; set; }
 
+    /// <summary>
+    /// Groups that may begin empty after the backup of a single other group was restored, separated by commas. No default.
+    /// </summary>
+    public string? EmptyGroups { get; set; }
+
     internal IEnumerable<(string Key, object? Value)> Keys =>
     [
         ("node-id", NodeId),
@@ -409,5 +414,6 @@ public sealed partial class RaftOptions
         ("state-cache-bytes", StateCacheBytes),
         ("new-journal-cluster", NewJournalCluster),
         ("unused-groups", UnusedGroups),
+        ("empty-groups", EmptyGroups),
     ];
 }

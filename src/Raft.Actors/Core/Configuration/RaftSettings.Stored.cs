@@ -17,4 +17,8 @@ public sealed partial class RaftSettings
     /// </summary>
     [Names("raft.unused-groups")]
     public string UnusedGroups { get; private init; } = "";
+
+    /// <summary>Groups that may begin empty after the backup of a single other group was restored, separated by commas.</summary>
+    [Names("raft.empty-groups")]
+    public string EmptyGroups { get; private init; } = "";
 }

@@ -191,6 +191,9 @@ internal sealed record SnapshotSaved(
     /// </summary>
     public bool IsBase { get; init; }
 
+    /// <summary>Whether a restore has taken it from the backup of one group, and so knows nothing of the others.</summary>
+    public bool IsRestoredAlone { get; init; }
+
     /// <summary>In a signed log: the newest signature of entries, whose event may be deleted now.</summary>
     public SignedHead? Head { get; init; }
 }

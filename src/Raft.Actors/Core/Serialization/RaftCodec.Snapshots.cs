@@ -203,6 +203,7 @@ internal static partial class RaftCodec
             Head = ToProto(e.Head),
             Store = (ulong)e.Store,
             IsBase = e.IsBase,
+            IsRestoredAlone = e.IsRestoredAlone,
         };
         if (e.VotedFor is { } votedFor) proto.VotedFor = votedFor.Value;
         if (e.Kept is { } kept) proto.Kept = kept;
@@ -227,5 +228,6 @@ internal static partial class RaftCodec
         Head = FromProto(p.Head),
         Store = (long)p.Store,
         IsBase = p.IsBase,
+        IsRestoredAlone = p.IsRestoredAlone,
     };
 }

@@ -56,8 +56,8 @@ internal sealed class JournalImport : IAsyncDisposable
     }
 
     /// <inheritdoc cref="SnapshotImport.Complete"/>
-    public Task CompleteAsync(Digest state, ClusterRecovery? recovery, CancellationToken cancellationToken) =>
-        AskAsync(new SnapshotImport.Complete(state, recovery, _header.Hash), cancellationToken);
+    public Task CompleteAsync(Digest state, ClusterRecovery? recovery, bool isAlone, CancellationToken cancellationToken) =>
+        AskAsync(new SnapshotImport.Complete(state, recovery, _header.Hash) { IsAlone = isAlone }, cancellationToken);
 
     /// <inheritdoc cref="SnapshotImport.Clear"/>
     public Task ClearAsync(bool onlyChecks, CancellationToken cancellationToken) =>

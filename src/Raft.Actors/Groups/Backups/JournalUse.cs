@@ -39,22 +39,13 @@ internal static class JournalUses
 
     /// <summary>Returns the cluster of a whole restore of a file or an archive that no node has begun, or null.</summary>
     /// <exception cref="IOException">The journal can't be read.</exception>
-    public static async Task<ClusterId?> FindUnusedRestoreAsync(ActorSystem system, string persistenceId)
-    {
-        // Only a restore begins with a snapshot, so a usual start reads one event.
-        var isRestore = false;
-        await ProbeAsync(system, persistenceId, 1, (first, number) => isRestore = first is SnapshotPartSaved && number == 1)
-            .ConfigureAwait(false);
-        if (!isRestore) return null;
-        SnapshotSaved? restored = null;
-        var isUnused = false;
-        await ProbeAsync(system, persistenceId, long.MaxValue, (next, _) =>
-        {
-            restored ??= next as SnapshotSaved;
-            isUnused = next is RestoreCompleted || (ReferenceEquals(next, restored) && !restored.IsBase);
-        }).ConfigureAwait(false);
-        return isUnused ? restored?.Formed.Cluster : null;
-    }
+    public static async Task<ClusterId?> FindUnusedRestoreAsync(ActorSystem system, string persistenceId) =>
+        (await ReadUnusedRestoreAsync(system, persistenceId).ConfigureAwait(false))?.Formed.Cluster;
+
+    /// <summary>Returns whether a journal has the backup of a single group, and no node has begun it.</summary>
+    /// <exception cref="IOException">The journal can't be read.</exception>
+    public static async Task<bool> IsRestoredAloneAsync(ActorSystem system, string persistenceId) =>
+        await ReadUnusedRestoreAsync(system, persistenceId).ConfigureAwait(false) is { IsRestoredAlone: true };
 
     /// <summary>Returns whether a journal has the mark of <see cref="LeftOutGroups"/> for a node.</summary>
     /// <returns>False if it can't be read, which its node reports.</returns>
@@ -75,6 +66,23 @@ internal static class JournalUses
         (JournalUse.CutOff, RestoreCompleted) => JournalUse.Restored,
         _ => JournalUse.Used,
     };
+
+    private static async Task<SnapshotSaved?> ReadUnusedRestoreAsync(ActorSystem system, string persistenceId)
+    {
+        // Only a restore begins with a snapshot, so a usual start reads one event.
+        var isRestore = false;
+        await ProbeAsync(system, persistenceId, 1, (first, number) => isRestore = first is SnapshotPartSaved && number == 1)
+            .ConfigureAwait(false);
+        if (!isRestore) return null;
+        SnapshotSaved? restored = null;
+        var isUnused = false;
+        await ProbeAsync(system, persistenceId, long.MaxValue, (next, _) =>
+        {
+            restored ??= next as SnapshotSaved;
+            isUnused = next is RestoreCompleted || (ReferenceEquals(next, restored) && !restored.IsBase);
+        }).ConfigureAwait(false);
+        return isUnused ? restored : null;
+    }
 
     private static Task ProbeAsync(ActorSystem system, string persistenceId, long events, Action<object, long> read)
     {

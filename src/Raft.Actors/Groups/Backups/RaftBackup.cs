@@ -117,7 +117,7 @@ public sealed class RaftBackup
         {
             var state = await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false);
             if (settings.Keys is { } keys) RequireSignature(header, state, keys);
-            await import.CompleteAsync(state, recovery: null, cancellationToken).ConfigureAwait(false);
+            await import.CompleteAsync(state, recovery: null, isAlone: true, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -96,7 +96,11 @@ public sealed class RaftServiceBackup
                 if (header.Signature?.Head.Group is { } signed && signed != journal.Group)
                     throw new InvalidDataException($"The backup was signed for group {signed}.");
                 var named = only is null ? journal : journal with { JournalCluster = header.JournalCluster };
-                verified.Add(new VerifiedGroup(named, header, position) { LeftOut = verified.Count == 0 ? leftOut : [] });
+                verified.Add(new VerifiedGroup(named, header, position)
+                {
+                    LeftOut = verified.Count == 0 ? leftOut : [],
+                    IsAlone = only is not null,
+                });
             }
             catch (InvalidDataException e)
             {
@@ -130,6 +134,9 @@ internal sealed record VerifiedGroup(GroupJournal Journal, SnapshotBytes Header,
 
     /// <summary>With the first group of a backup: the stored groups that the backup lacks.</summary>
     public IReadOnlyList<GroupId> LeftOut { get; init; } = [];
+
+    /// <summary>Whether the backup is that of this group, and not of its service.</summary>
+    public bool IsAlone { get; init; }
 
     /// <summary>Returns its id in a new cluster. No client must take a drill for the cluster in its settings.</summary>
     public ClusterId IdIn(ClusterId cluster) => cluster.IsDrill() ? cluster : cluster.Inheriting(ConfiguredId);

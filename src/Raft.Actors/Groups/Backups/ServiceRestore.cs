@@ -42,8 +42,8 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
             }
 
             ClusterRecovery Of(VerifiedGroup group) => wanted with { Cluster = group.IdIn(cluster) };
-            await Task.WhenAll(left.Select((one, i) => one.Import.CompleteAsync(states[i], Of(one.Group), cancellationToken)))
-                .ConfigureAwait(false);
+            await Task.WhenAll(left.Select((one, i) =>
+                one.Import.CompleteAsync(states[i], Of(one.Group), one.Group.IsAlone, cancellationToken))).ConfigureAwait(false);
             return cluster;
         }
         finally

@@ -126,6 +126,7 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         {
             Hash = complete.Hash,
             IsBase = complete.LastTerm is not null,
+            IsRestoredAlone = complete.IsAlone,
             Term = complete.LastTerm ?? _last.Term,
             Incarnations = [self],
             Signature = settings.Keys?.Sign(head),
@@ -148,6 +149,9 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     {
         /// <summary>The term of the last archived entry that follows; null unless the snapshot is a base.</summary>
         public Term? LastTerm { get; init; }
+
+        /// <inheritdoc cref="SnapshotSaved.IsRestoredAlone"/>
+        public bool IsAlone { get; init; }
     }
 
     /// <summary>Deletes what an earlier restore has left. It fails if a node has used the journal.</summary>

@@ -231,8 +231,15 @@ public sealed class RaftOfflineNode : IAsyncDisposable
 
             // A linearizable read returns once the node has committed an entry of its term.
             await using (client.ConfigureAwait(false))
-                await new KeyValueClient(client).GetAsync("any", cancellationToken: cancellationToken).ConfigureAwait(false);
-            return await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+            {
+                Task read = new KeyValueClient(client).GetAsync("any", cancellationToken: cancellationToken);
+                await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+                // A node that has halted at its state says why, whereas the client only misses a leader.
+                var status = await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+                await read.ConfigureAwait(false);
+                return status;
+            }
         });
 
     private async Task<NodeStatus> RunAsync(

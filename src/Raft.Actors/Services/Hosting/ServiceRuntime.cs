@@ -42,6 +42,7 @@ internal sealed class ServiceRuntime
                 : $"WithRaft names the group {twice.Key} twice; each group is started once.");
 
         Unused = new UnusedGroups(system, program, _plan, stored);
+        if (stored is not null) PartialRestore.Refuse(system, stored, [.. named.Union(Optional.All).Select(one => one.Id.Value)]);
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         _backups?.RefuseStaleDisk(program, named.Select(_recovery.Of).FirstOrDefault(one => one is not null)?.Cluster);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);

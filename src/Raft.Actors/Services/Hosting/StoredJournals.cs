@@ -42,7 +42,7 @@ internal sealed class StoredJournals
 
     /// <summary>Returns a refusal with the keys that it advises as a host spells them.</summary>
     public static string Reword(string refusal, Func<string, string> nameOf) => Regex.Replace(
-        refusal, @"\braft\.(unused-groups|(new-)?journal-cluster|placement|members)(?![\w-])", key => nameOf(key.Value));
+        refusal, @"\braft\.((unused|empty)-groups|(new-)?journal-cluster|placement|members)(?![\w-])", key => nameOf(key.Value));
 
     /// <summary>Returns the values of a key for the program's groups.</summary>
     public IEnumerable<string> ValuesOf(string key) => _groups.Select(group => group.GetString(key, "")).Distinct();

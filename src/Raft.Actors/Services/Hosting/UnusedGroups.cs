@@ -52,6 +52,7 @@ internal sealed class UnusedGroups
         if (FindLacking(stored) is not [_, ..] lacking) return;
         var hint = lacking.Contains(RaftGroups.SystemGroup)
             ? " The group system is there for raft.placement, which can't be turned off, and for groups created at run time."
+            : lacking is ["default"] ? " If raft restore has written it from the backup of one group, repeat that with --group."
             : "";
         throw new RaftConfigurationException(
             $"{stored.Node} has data of {string.Join(", ", lacking)}, which the program does not name. Nothing was changed. A "

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Actors.Archives;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
@@ -67,12 +68,29 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
             MakeRoom(folder, groups, plan);
             await _progress.ShowAsync(
                 "Writing the journal", () => folder.RestoreAsync(Self, backup, groups, plan, Warn, stop), backup);
-            leader = await _progress.GetAsync("Loading the state", () => folder.BeginAsync(recovery: null, stop));
+            leader = await _progress.GetAsync("Loading the state", () => BeginAsync(folder, stop));
         }
 
         target.Finish();
-        if (request.Group is { } only) Warn($"Only {only} was restored. Any other group of the program begins empty.");
+        if (request.Group is { } only)
+            Warn($"Only {only} was restored. A program with further groups starts only if Raft:EmptyGroups lists them.");
         _cluster!.WriteDone(leader, former: []);
+    }
+
+    /// <summary>The file of one group does not say whose it is. Only its state shows if it is not of <c>raft node</c>.</summary>
+    private static async Task<NodeStatus?> BeginAsync(OfflineFolder folder, CancellationToken stop)
+    {
+        try
+        {
+            return await folder.BeginAsync(recovery: null, stop);
+        }
+        catch (IOException e) when (e.InnerException is NodeDownException { Down.IsHalted: true } halted)
+        {
+            throw new InvalidDataException(
+                "raft node can't load this backup. If it is that of one group of a service, add --group with the group's name. "
+                + halted.Message,
+                e);
+        }
     }
 
     /// <summary>The log may be that of a day, so even <c>raft node</c> applies it only when it starts.</summary>

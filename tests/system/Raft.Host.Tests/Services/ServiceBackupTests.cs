@@ -159,6 +159,50 @@ public sealed class ServiceBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_backup_of_one_group_without_its_name_is_refused_with_the_option_that_it_needs()
+    {
+        var (file, folder) = (_shop.PathOf("one.backup"), _shop.PathOf("restored"));
+        await _shop.StartAsync("n1");
+        await _shop.Actors.Get<Till>("0").AskAsync(new Pass(0));
+        await CommandLine.ExpectAsync(ExitCode.Done, ["backup", file, "--node", _shop.Url("/one")]);
+
+        var refused = await CommandLine.ExpectAsync(ExitCode.Failed, ["restore", file, "--data", folder, "--members", "n1"]);
+
+        Assert.True(refused.Contains("add --group with the group's name", StringComparison.Ordinal), refused);
+        Assert.DoesNotContain("did not become leader", refused, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(folder));
+    }
+
+    [Fact]
+    public async Task After_the_restore_of_one_group_only_the_groups_that_are_listed_begin_empty()
+    {
+        var file = _shop.PathOf("one.backup");
+        await _shop.StartAsync("n1");
+        await _shop.Actors.Get<Till>("0").AskAsync(new Pass(0));
+        await CommandLine.ExpectAsync(ExitCode.Done, ["backup", file, "--node", _shop.Url("/one")]);
+        await _shop.StopAsync();
+        _shop.Lose("n1");
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["restore", file, "--data", _shop.PathOf("n1"), "--members", "n1", "--group", "tills-0"]);
+        async Task StartAsync(string empty)
+        {
+            await _shop.StopAsync();
+            _shop.More = akka => akka.AddHocon($"raft.empty-groups = \"{empty}\"", HoconAddMode.Prepend);
+            await _shop.StartAsync("n1");
+        }
+
+        var unlisted = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(""));
+        var partly = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("system"));
+
+        Assert.Contains("so system, tills-1 would begin empty", unlisted.Message, StringComparison.Ordinal);
+        Assert.Contains("set raft.empty-groups to system,tills-1 ", partly.Message, StringComparison.Ordinal);
+        await StartAsync("system,tills-1");
+        await _shop.HasVotersAsync(groups: 3, "n1");
+        await StartAsync("");
+        await _shop.HasVotersAsync(groups: 3, "n1");
+    }
+
+    [Fact]
     public async Task A_service_does_not_start_on_a_restore_that_was_cut_off_or_with_a_recovery_that_would_repeat()
     {
         Directory.CreateDirectory(_shop.PathOf("n1/restore.unfinished"));

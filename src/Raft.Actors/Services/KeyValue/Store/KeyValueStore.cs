@@ -161,7 +161,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         }
 
         _access.Restore(ref snapshot, !IsOfProgram);
-        StoreSnapshot.Read(ref snapshot, ref _version, _leases, _keys);
+        StoreSnapshot.Read(ref snapshot, ref _version, _leases, _keys, IsOfProgram);
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
     }

@@ -26,8 +26,10 @@ internal static class StoreSnapshot
         new SequenceReader<byte>(snapshot) is var reader && reader.TryReadLittleEndian(out int first) && first == Mark;
 
     /// <summary>Reads all complete items; the bytes after them remain.</summary>
+    /// <remarks><c>raft restore</c> may get any backup, and the records of actors would pass for items.</remarks>
     /// <exception cref="FormatException">The bytes are not a snapshot that this release can read.</exception>
-    public static void Read(ref ReadOnlySequence<byte> snapshot, ref int version, LeaseTable leases, KeySpace keys)
+    public static void Read(
+        ref ReadOnlySequence<byte> snapshot, ref int version, LeaseTable leases, KeySpace keys, bool isOfProgram = false)
     {
         while (true)
         {
@@ -35,6 +37,8 @@ internal static class StoreSnapshot
             if (!SnapshotRecords.TryRead(Item.Parser, ref snapshot, out var item)) return;
             if (item.Key.Length > 0) keys.Restore(item);
             else if (item.Granted is { } lease) leases.Restore(lease);
+            else if (isOfProgram && !item.Equals(new Item { StoreVersion = item.StoreVersion }))
+                throw new FormatException("The snapshot is not that of a key-value store.");
             else version = Math.Max(version, item.StoreVersion);
             if (version > StoreVersions.Latest)
                 throw new FormatException($"The snapshot of the store has version {version}, which needs a later release.");

@@ -239,6 +239,47 @@ public abstract class JournalSuite : IAsyncLifetime
     }
 
     [JournalFact]
+    public async Task A_service_whose_groups_are_all_restored_one_by_one_starts_and_can_get_further_ones()
+    {
+        var service = await StartAsync("n1", "a", "b");
+        var backups = new Dictionary<string, MemoryStream> { ["a"] = new(), ["b"] = new() };
+        foreach (var (group, backup) in backups)
+        {
+            await service.PutAsync(group, "key");
+            await (await service.Groups.GetGroup(group).OpenCurrentBackupAsync(JournalService.Patience)).CopyToAsync(backup);
+        }
+
+        await StopAsync("n1");
+        await using (var node = await RaftOfflineNode.OpenAsync("service", "n7", akka => AddJournal(akka, "n7")))
+        {
+            foreach (var (group, backup) in backups) await node.RestoreAsync(new MemoryStream(backup.ToArray()), ["n7"], group);
+        }
+
+        _members = [$"n7{_members[0]["n1".Length..]}"];
+        service = await StartAsync("n7", "a", "b");
+        foreach (var group in backups.Keys) await service.PutAsync(group, "other");
+        await StopAsync("n7");
+        await (await StartAsync("n7", "a", "b", "c")).PutAsync("c", "key");
+    }
+
+    [JournalFact]
+    public async Task A_service_whose_store_was_restored_without_its_name_says_to_repeat_that()
+    {
+        var service = await StartAsync("n1", "a");
+        await service.PutAsync("a", "key");
+        await using (var file = File.Create(Root.File("backup")))
+            await (await service.Groups.GetGroup("a").OpenCurrentBackupAsync(JournalService.Patience)).CopyToAsync(file);
+        await StopAsync("n1");
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["restore", Root.File("backup"), "--data", Root.File("n7"), "--members", "n7"], Variables);
+        _members = [$"n7{_members[0]["n1".Length..]}"];
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("n7", "a"));
+
+        Assert.True(refused.Message.Contains("repeat that with --group", StringComparison.Ordinal), refused.Message);
+    }
+
+    [JournalFact]
     public async Task Every_group_measures_the_disk_and_has_the_metrics_of_the_journal()
     {
         var service = await StartAsync("n1", "a", Catalog);

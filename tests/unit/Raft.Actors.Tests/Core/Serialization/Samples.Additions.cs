@@ -92,7 +92,7 @@ internal static partial class Samples
             new ReadCommitted(new LogIndex(290), new LogIndex(300)) { Cluster = Cluster },
             new CommittedEntries(part.Last, append.Entries),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7),
-            First<SnapshotSaved>() with { Formed = formed, IsBase = true },
+            First<SnapshotSaved>() with { Formed = formed, IsBase = true, IsRestoredAlone = true },
             First<NodeStatus>() with { StoreAhead = Last, Successor = successor, WhyNoCampaign = "it waits", Backup = backup },
             formed,
             First<ReadmissionSought>() with { Formed = formed },
