@@ -20,6 +20,18 @@ internal static class ServiceFolder
         if (path is not null) File.Delete(Path.Combine(path, NodeIdFile));
     }
 
+    /// <summary>
+    /// Returns a folder inside a data folder that has a node's data, whatever it is called; null if none has. A node that finds
+    /// no data where its settings lead must not begin empty while there is one.
+    /// </summary>
+    /// <param name="data">The data folder, which need not exist.</param>
+    /// <param name="node">The node; null for one that takes its id from its data.</param>
+    /// <param name="ownerOf">Returns whose data a folder has; null for nobody's.</param>
+    public static string? FindOverlooked(string data, string? node, Func<string, string?> ownerOf) => Directory.Exists(data)
+        ? Directory.GetDirectories(data).Order(StringComparer.Ordinal)
+            .FirstOrDefault(folder => ownerOf(folder) is { } owner && (node is null || owner == node))
+        : null;
+
     /// <summary>Gives the groups of a service what the commands of <c>raft</c> have left in its folder.</summary>
     /// <exception cref="RaftConfigurationException">A restore was cut off, or the recovery can't be read.</exception>
     public static void AddTo(AkkaConfigurationBuilder builder, string path)

@@ -32,7 +32,7 @@ internal static class ForgottenData
         if (stored is [] && folders.FirstOrDefault(folder => HasJournal(Path.Combine(folder, node))) is { } deeper)
             throw new RaftConfigurationException($"{deeper} has the journal of {node}. Set Raft:Data to it; {ToBeginEmpty}");
 
-        if (folders.Where(HasJournal).FirstOrDefault(folder => NodeOf(folder) == node) is { } renamed)
+        if (ServiceFolder.FindOverlooked(data, node, folder => HasJournal(folder) ? NodeOf(folder) : null) is { } renamed)
             throw new RaftConfigurationException(
                 $"{renamed} has the journal of {node}. To keep its data, rename it to {own}; or if {node} is to begin empty, "
                 + "move it out of Raft:Data.");

@@ -25,29 +25,18 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
 
     /// <summary>Returns the names of the nodes whose data are in a folder, or in the folders of replicas inside it.</summary>
     /// <exception cref="StartupException">The folder can't be read.</exception>
-    public static IReadOnlyList<string> OwnersOf(string path)
-    {
-        try
-        {
-            return Directory.Exists(path)
-                ? [.. Directory.GetDirectories(path).Prepend(path).Select(folder => ReadName(folder)?.Value).OfType<string>()]
-                : [];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StartupException($"Can't read the data folder {path}: {e.Message}", e);
-        }
-    }
+    public static IReadOnlyList<string> OwnersOf(string path) => Read<string[]>(path, () => Directory.Exists(path)
+        ? [.. Directory.GetDirectories(path).Prepend(path).Select(OwnerOf).OfType<string>()]
+        : []);
 
     /// <summary>Keeps a node from beginning empty in the parent of its own folder.</summary>
     /// <exception cref="StartupException">A folder inside it is the node's, or it can't be read.</exception>
     public static void RequireNotInside(string path, NodeId? wanted)
     {
-        if (IsOfOneNode(path) || OwnersOf(path) is not [_, ..] owners || (wanted is { } id && !owners.Contains(id.Value))) return;
-        var own = Directory.GetDirectories(Path.GetFullPath(path))
-            .First(folder => ReadName(folder) is { } name && name == (wanted ?? name));
+        if (IsOfOneNode(path)) return;
+        if (Read(path, () => ServiceFolder.FindOverlooked(Path.GetFullPath(path), wanted?.Value, OwnerOf)) is not { } own) return;
         throw new StartupException(
-            $"{own} has the data of {ReadName(own)}. To keep it, set RAFT_DATA to that folder; or to begin empty, to another.");
+            $"{own} has the data of {OwnerOf(own)}. To keep it, set RAFT_DATA to that folder; or to begin empty, to another.");
     }
 
     /// <summary>The id of the node that owns the folder.</summary>
@@ -106,6 +95,20 @@ internal sealed class DataFolder(string path, FileStream held, NodeId node, INod
         Journal.Dispose();
         held.Dispose();
     }
+
+    private static T Read<T>(string path, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartupException($"Can't read the data folder {path}: {e.Message}", e);
+        }
+    }
+
+    private static string? OwnerOf(string folder) => ReadName(folder)?.Value;
 
     private static NodeId? ReadName(string folder)
     {
