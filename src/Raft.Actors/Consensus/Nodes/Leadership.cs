@@ -39,7 +39,7 @@ internal sealed class Leadership
         (State, Proposals) = (leader, proposals);
         Snapshots = new SnapshotSender(node, state, leader, journal, send, handlers.Snapshots, handlers.Compaction);
         Replicator = new Replicator(
-            node, state, leader, journal, send, handlers.Reader, Snapshots, handlers.Signed, () => onDurable(this));
+            node, state, leader, journal, send, handlers.Reader, Snapshots, handlers.Signed, machine, () => onDurable(this));
         Readmission = new LeaderReadmission(node, state, leader, Replicator, transfer, handlers.Readmission);
         Hibernation = new LeaderHibernation(node, state, leader, Replicator, handlers.Hibernation, transfer, Snapshots);
         Effects = new LeaderEffects(node, state, leader, Replicator, machine, transfer, Hibernation);

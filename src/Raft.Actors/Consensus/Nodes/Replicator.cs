@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Raft.Actors.Applying;
+using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
@@ -15,7 +17,7 @@ namespace Raft.Actors.Nodes;
 /// </summary>
 internal sealed class Replicator(
     NodeContext node, RaftState state, LeaderState leader, DurableJournal journal, DurableSender send, LogReader reader,
-    SnapshotSender snapshots, SignedLog? signed, Action onDurable) : ILeaderLog, IHeartbeats
+    SnapshotSender snapshots, SignedLog? signed, StateMachineLink machine, Action onDurable) : ILeaderLog, IHeartbeats
 {
     public void Append(EntryKind kind, ReadOnlyMemory<byte> command = default) =>
         Append([new LogEntry(state.Log.LastIndex.Next(), state.Term, kind, command) { Time = leader.Clock.At(node.Now) }]);
@@ -71,6 +73,9 @@ internal sealed class Replicator(
 
     private void SendEntries(NodeId id, Progress progress, IReadOnlyList<LogEntry> entries)
     {
+        entries = FormatGate.Readable(entries, progress.Features, machine);
+        progress.LacksFeatures = entries.Count == 0;
+        if (progress.LacksFeatures) return;
         Send(id, progress, entries, node.Peers[id]);
         progress.OnSent(entries[^1].Index, entries.Sum(e => e.EncodedBytes));
     }

@@ -31,8 +31,24 @@ internal sealed class FormatGate(
     public static bool Learn(Progress progress, FeatureSet? features)
     {
         if (features is null || features == progress.Features) return false;
-        progress.Features = features;
+        (progress.Features, progress.LacksFeatures) = (features, false);
         return true;
+    }
+
+    /// <summary>
+    /// Returns the entries before the first command whose mark a follower may misread. Releases 0.2 and 0.3 reject the entry that
+    /// announces the mark, but a snapshot from between the two would take them past it (docs/design/upgrades.md).
+    /// </summary>
+    public static IReadOnlyList<LogEntry> Readable(
+        IReadOnlyList<LogEntry> entries, FeatureSet? reported, StateMachineLink machine)
+    {
+        // A state machine that wraps the store reports no version, but this feature shows a release that has all.
+        var (known, versions) = (reported.GetValueOrDefault(), machine.Capabilities.Versions);
+        if (versions is null || known.Version >= versions.Latest || known.Has(Features.KeyLifetime)) return entries;
+        var marks = Enumerable.Range(known.Version + 1, versions.Latest - known.Version)
+            .Select(version => versions.Mark(default, version)).ToList();
+        return [.. entries.TakeWhile(entry =>
+            entry.Kind != EntryKind.Command || !marks.Exists(mark => entry.Command.Span.EndsWith(mark)))];
     }
 
     /// <summary>Sums up the reports for a state machine that decides, which appends its own entry.</summary>
@@ -62,7 +78,7 @@ internal sealed class FormatGate(
         machine.KeyKeepersAt = leader.MembersKeepKeys ? state.Members.History.ChangedAt : null;
     }
 
-    /// <summary>Every admitted release has all versions of the store. A further one must wait for the reports.</summary>
+    /// <summary>Release 0.5 has all versions of the store. A further one must wait for the reports.</summary>
     private Proposal Raise(Proposal proposal, int version)
     {
         if (_appendedVersion < version)

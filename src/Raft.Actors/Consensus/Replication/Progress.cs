@@ -75,6 +75,9 @@ internal sealed class Progress
     /// <summary>What the follower can apply; null until it has said so.</summary>
     public FeatureSet? Features { get; set; }
 
+    /// <summary>Whether the next entry needs more than that, so that it gets only heartbeats until it reports more.</summary>
+    public bool LacksFeatures { get; set; }
+
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }
 
@@ -126,7 +129,7 @@ internal sealed class Progress
     public bool IsReading { get; set; }
 
     /// <summary>Whether entries may be sent now.</summary>
-    public bool CanSend => !IsReading && Mode switch
+    public bool CanSend => !IsReading && !LacksFeatures && Mode switch
     {
         ReplicationMode.Probe => !_probeOutstanding,
         ReplicationMode.Replicate => !_inflight.IsFull,

@@ -57,10 +57,15 @@ internal static class PlacementRules
         return left < needed ? $"a group needs {needed} processes, and {left} would be left" : null;
     }
 
-    /// <summary>Returns the command that turns the check of drains on; null if it is on.</summary>
-    public static PlacementCommand? TurnOnDrainCheck(PlacementTable table)
+    /// <summary>Returns the command that turns the check of drains on; null if it is on, or must wait.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="members">
+    /// For each member, whether it has the check; null if it is silent. One of release 0.3 would apply a refused drain in the
+    /// seconds before its release is known.
+    /// </param>
+    public static PlacementCommand? TurnOnDrainCheck(PlacementTable table, IEnumerable<bool?> members)
     {
-        if (table.ChecksDrains()) return null;
+        if (table.ChecksDrains() || members.Any(has => has != true)) return null;
         var version = table.Notes.FirstOrDefault(note => note.Name == PlacementTable.DrainsNote)?.Version ?? 0;
         return new PlacementCommand { Note = new StoredNote(PlacementTable.DrainsNote, version, new byte[1]) };
     }

@@ -60,7 +60,8 @@ internal sealed class NodeRegistry(PlannerContext context)
 
     private IEnumerable<PlacementCommand?> NewsOf(ClusterStatus cluster, PlacementTable table) =>
     [
-        PlacementRules.TurnOnDrainCheck(table),
+        PlacementRules.TurnOnDrainCheck(
+            table, cluster.Nodes.Select(node => cluster.Reports.GetValueOrDefault(node)?.ChecksDrains)),
         .. cluster.Nodes.Select(node => NewsOf(cluster, table.Find(node), node)),
     ];
 

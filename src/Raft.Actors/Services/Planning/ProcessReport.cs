@@ -24,7 +24,7 @@ internal sealed record ProcessReport(string Node, ProcessFacts Facts, IReadOnlyL
     /// <summary>Whether it has looked for journals of the program's groups, and runs a node for each that it has found.</summary>
     public bool HasLooked { get; init; }
 
-    /// <summary>Always true. Without it, a planner of release 0.5 would turn the check of drains off.</summary>
+    /// <summary>Whether its catalogue can refuse a drain; false from release 0.3.</summary>
     public bool ChecksDrains { get; init; }
 
     /// <summary>Whether its node of the system group answers <see cref="ClusterRecovers"/>; false from release 0.4.</summary>

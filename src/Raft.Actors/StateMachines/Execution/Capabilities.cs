@@ -118,6 +118,6 @@ internal sealed record LeadingCapability(
 /// <param name="Latest">The highest version that this release can apply.</param>
 /// <param name="Current">The highest version with which an applied command was marked; 0 if none was.</param>
 /// <param name="WishOf">Cheaply finds a command's version. It runs on the node's thread, so it must not read the state.</param>
-/// <param name="Mark">Returns the same command, which first raises the version. It runs on the node's thread, too.</param>
+/// <param name="Mark">Appends the mark with which a command first raises the version. It runs on the node's thread, too.</param>
 internal sealed record VersionCapability(
     int Latest, Func<int> Current, Func<ReadOnlySpan<byte>, int> WishOf, Func<ReadOnlyMemory<byte>, int, byte[]> Mark);

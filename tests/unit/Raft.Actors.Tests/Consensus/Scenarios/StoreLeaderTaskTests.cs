@@ -24,6 +24,30 @@ public sealed class StoreLeaderTaskTests : RaftScenario
         Assert.Equal([EntryKind.NoOp, EntryKind.Upgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(0)]
+    public void A_follower_gets_a_marked_command_only_once_it_has_reported_that_version(int? reported)
+    {
+        var term = EstablishedLeader();
+        Answers(N2, term, round: 1, StoreVersions.Latest);
+        if (reported is { } version) Answers(N3, term, round: 1, version);
+        Client.Proposes(Grant);
+        N2.Accepts(term, match: 3);
+
+        // A snapshot of entry 2 has the old version, so an old release reads it, and never sees that entry.
+        N3.Accepts(term, match: 2);
+        HeartbeatIntervalPasses();
+        HeartbeatIntervalPasses();
+
+        AppendEntries[] sent = [.. N3.TakeAll().OfType<AppendEntries>()];
+        Assert.Equal(3, Status().CommitIndex.Value);
+        Assert.DoesNotContain(sent.SelectMany(append => append.Entries), entry => entry.Kind == EntryKind.Command);
+        Assert.Empty(sent[^1].Entries);
+        Answers(N3, term, round: 1, StoreVersions.Coordinates);
+        Assert.Equal(EntryKind.Command, Assert.Single(N3.Expects<AppendEntries>().Entries).Kind);
+    }
+
     [Fact]
     public void A_time_to_live_follows_an_entry_that_the_release_with_leases_rejects()
     {

@@ -39,7 +39,13 @@ public sealed class PlacementRulesTests
     }
 
     [Fact]
-    public void The_check_of_drains_is_turned_on_once() => Assert.Null(PlacementRules.TurnOnDrainCheck(Checked));
+    public void The_check_of_drains_is_turned_on_once() => Assert.Null(PlacementRules.TurnOnDrainCheck(Checked, [true]));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(null)]
+    public void The_check_of_drains_waits_for_a_member_that_may_not_have_it(bool? reported) =>
+        Assert.Null(PlacementRules.TurnOnDrainCheck(Table, [true, reported]));
 
     [Fact]
     public void A_process_is_forgotten_only_without_replicas_and_its_news_do_not_end_its_drain()
@@ -81,5 +87,5 @@ public sealed class PlacementRulesTests
         Assert.Equal(isFull, NodeCapacity.IsShort(free << 30, total << 30, minFree: 0.1));
 
     private static PlacementTable Checked =>
-        PlacementRules.Change(Table, PlacementRules.TurnOnDrainCheck(Table)!, [], index: 8).Next!;
+        PlacementRules.Change(Table, PlacementRules.TurnOnDrainCheck(Table, [true])!, [], index: 8).Next!;
 }
