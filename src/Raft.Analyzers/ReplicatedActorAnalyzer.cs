@@ -90,14 +90,20 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         {
             var (member, isChanged) = (field.Member().OriginalDefinition, false);
             var isCreated = member.ContainingType.InstanceConstructors.Append(member).SelectMany(graph.CodeOf).Any(
-                one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition)
-                    && one.ChildOperations.Last().Unconverted() is IObjectCreationOperation or ICollectionExpressionOperation);
+                one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition) && IsOwnObject(one.ChildOperations.Last()));
             if (!isCreated) continue;
             var check = new QueryChangeCheck(graph, used => used.OriginalDefinition.Is(member), _ => isChanged = true);
             foreach (var command in commands) check.Visit(command);
             if (isChanged) yield return member;
         }
     }
+
+    /// <summary>An object that gets the actor, or a function of it, may lead to the state.</summary>
+    private static bool IsOwnObject(IOperation value) =>
+        value.Unconverted() is IObjectCreationOperation or ICollectionExpressionOperation && !value.Descendants().Any(
+            one => one is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance }
+                && (one.Parent is IArgumentOperation or IConversionOperation or IMethodReferenceOperation
+                    || ValueFlow.LambdaOf(one) is not null));
 
     private static bool IsMarked(IFieldSymbol field) => field.Has("NotStored") || field.Member().Has("NotStored");
 

@@ -54,8 +54,9 @@ internal sealed class LeaderJob(
         var (delay, isDone) = (TimeSpan.Zero, false);
         while (!ends.IsCancellationRequested && !isDone)
         {
-            // Work that blocks before its first await must not hold up the renewals of the lease.
+#pragma warning disable RS0030 // Work that blocks before its first await must not hold up the renewals of the lease.
             var run = FailureOfAsync(Task.Run(() => work(term, ends), CancellationToken.None));
+#pragma warning restore RS0030
             if (delay > TimeSpan.Zero && await Task.WhenAny(run, pause(Recovery, ends)).ConfigureAwait(false) != run)
             {
                 jobs.Report(this, failure: null);

@@ -37,7 +37,7 @@ public sealed class LeaderServiceTests : IDisposable
         {
             begun.TrySetResult();
             await new TaskCompletionSource().Task.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            written.TrySetResult(await seats.ProposeAsync("last", CancellationToken.None));
+            written.TrySetResult(await seats.ProposeAsync("last", cancellationToken: CancellationToken.None));
         });
         await begun.Task.WaitAsync(Patience);
 

@@ -6,11 +6,12 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
-    /// <summary>Puts failing work, a log of JSON, and a probe that names its release before the earlier samples.</summary>
+    /// <summary>Puts failing work, a log of JSON, a lone restore and a probe with its release before the earlier samples.</summary>
     private static object[] WithRelease(IReadOnlyList<object> earlier) =>
     [
         earlier.OfType<NodeStatus>().First() with { LeaderWorkAlarm = "It fails." },
         earlier.OfType<LogPage>().First() with { HasJsonCommands = true },
+        earlier.OfType<SnapshotSaved>().First() with { IsRestoredAlone = true },
         earlier.OfType<LinkProbe>().First() with { Release = 6 },
         .. earlier,
     ];
@@ -92,7 +93,7 @@ internal static partial class Samples
             new ReadCommitted(new LogIndex(290), new LogIndex(300)) { Cluster = Cluster },
             new CommittedEntries(part.Last, append.Entries),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7),
-            First<SnapshotSaved>() with { Formed = formed, IsBase = true, IsRestoredAlone = true },
+            First<SnapshotSaved>() with { Formed = formed, IsBase = true },
             First<NodeStatus>() with { StoreAhead = Last, Successor = successor, WhyNoCampaign = "it waits", Backup = backup },
             formed,
             First<ReadmissionSought>() with { Formed = formed },
