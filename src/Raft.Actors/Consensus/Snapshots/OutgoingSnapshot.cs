@@ -46,7 +46,7 @@ internal sealed record OutgoingSnapshot(ISnapshotSource Snapshot, ClusterConfigu
 
     /// <summary>Returns the message with some of its bytes, without a round.</summary>
     public InstallSnapshot PartOf(ClusterId cluster, NodeId from, Term term, long offset, ReadOnlyMemory<byte> data, long part) =>
-        new(cluster, from, term, Snapshot.Last, Snapshot.Length, offset, data, part, Round: 0)
+        new(cluster, from, term, Snapshot.Last, Snapshot.Length, offset, data, part, round: 0)
         {
             Hash = Snapshot.Hash,
             LateHash = Snapshot.LateHash,

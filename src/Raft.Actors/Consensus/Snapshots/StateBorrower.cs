@@ -63,7 +63,7 @@ internal sealed class StateBorrower(
             var committed = reader.Fitting(entries).TakeWhile(entry => entry.Index <= state.CommitIndex);
             send.WhenTermDurable(asker, new EntriesLent(
                 new AppendEntries(
-                    state.Cluster, node.Id, state.Term, request.After, term, [.. committed], state.CommitIndex, Round: 0)));
+                    state.Cluster, node.Id, state.Term, request.After, term, [.. committed], state.CommitIndex, round: 0)));
         }
 
         if (!machine.IsLost || first < log.FirstIndex || first > state.CommitIndex) return;
@@ -80,7 +80,7 @@ internal sealed class StateBorrower(
         if (!machine.IsLost || state.Leader is not null || !machine.Store.IsInLog(ahead)) return;
         var members = state.Members.History.AsOf(ahead.Index);
         var part = new InstallSnapshot(
-            state.Cluster, node.Id, state.Term, ahead, Length: 0, Offset: 0, default, Part: 0, Round: 0)
+            state.Cluster, node.Id, state.Term, ahead, length: 0, offset: 0, default, part: 0, round: 0)
         {
             Incarnations = members.Incarnations,
             Members = members.IfChanged(),

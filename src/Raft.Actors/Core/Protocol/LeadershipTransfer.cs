@@ -3,10 +3,14 @@ namespace Raft.Actors.Protocol;
 /// <summary>
 /// Makes an up-to-date follower campaign at once, without waiting for its election timeout (dissertation §3.10).
 /// </summary>
-/// <param name="Cluster">The leader's cluster.</param>
-/// <param name="From">The leader.</param>
-/// <param name="Term">The leader's term. A follower in another term ignores the message.</param>
-internal sealed record TimeoutNow(ClusterId Cluster, NodeId From, Term Term) : RaftRpc(Cluster, From, Term);
+/// <remarks>A follower in another term ignores it.</remarks>
+public sealed record TimeoutNow : RaftRpc
+{
+    internal TimeoutNow(ClusterId cluster, NodeId from, Term term)
+        : base(cluster, from, term)
+    {
+    }
+}
 
 /// <summary>
 /// Requests that another node leads the group (dissertation §3.10). Any node forwards it to the leader. It is answered by

@@ -1,13 +1,24 @@
 namespace Raft.Actors.Protocol;
 
-/// <summary>A message between nodes of a group. A node refuses it if the cluster or the sender is foreign.</summary>
-/// <param name="Cluster">The cluster that the sender belongs to.</param>
-/// <param name="From">The sender.</param>
-/// <param name="Term">The sender's term. A newer one makes the receiver a follower (Raft §5.1).</param>
-internal abstract record RaftRpc(ClusterId Cluster, NodeId From, Term Term)
+/// <summary>
+/// A message between nodes of a group. A node refuses it if the cluster or the sender is foreign. The RPCs of the Raft paper are
+/// public so that scenario tests can hold, drop and expect them.
+/// </summary>
+public abstract record RaftRpc
 {
+    private protected RaftRpc(ClusterId cluster, NodeId from, Term term) => (Cluster, From, Term) = (cluster, from, term);
+
+    /// <summary>The sender.</summary>
+    public NodeId From { get; internal init; }
+
+    /// <summary>The sender's term. A newer one makes the receiver a follower (Raft §5.1).</summary>
+    public Term Term { get; internal init; }
+
+    /// <summary>The cluster that the sender belongs to.</summary>
+    internal ClusterId Cluster { get; init; }
+
     /// <summary>The sender's journal; the default if the sender has an older version.</summary>
-    public JournalStamp Journal { get; init; }
+    internal JournalStamp Journal { get; init; }
 }
 
 /// <summary>

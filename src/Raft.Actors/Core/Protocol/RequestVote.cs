@@ -1,33 +1,46 @@
 namespace Raft.Actors.Protocol;
 
 /// <summary>A candidate requests a vote (Raft §5.2, Figure 2), after its own term and vote are durable.</summary>
-/// <param name="Cluster">The candidate's cluster.</param>
-/// <param name="From">The candidate.</param>
-/// <param name="Term">The candidate's term, in which it wants to lead.</param>
-/// <param name="LastLogIndex">Index of the candidate's last entry, for the up-to-date check (§5.4.1).</param>
-/// <param name="LastLogTerm">Term of the candidate's last entry.</param>
-/// <param name="IsTransfer">Whether the leader requested this election with <see cref="TimeoutNow"/>. Then voters grant their
-/// vote even if they hear that leader (dissertation §4.2.3).</param>
-internal sealed record RequestVote(
-    ClusterId Cluster, NodeId From, Term Term, LogIndex LastLogIndex, Term LastLogTerm, bool IsTransfer = false)
-    : RaftRpc(Cluster, From, Term);
+public sealed record RequestVote : RaftRpc
+{
+    internal RequestVote(
+        ClusterId cluster, NodeId from, Term term, LogIndex lastLogIndex, Term lastLogTerm, bool isTransfer = false)
+        : base(cluster, from, term) => (LastLogIndex, LastLogTerm, IsTransfer) = (lastLogIndex, lastLogTerm, isTransfer);
+
+    /// <summary>Index of the candidate's last entry, for the up-to-date check (§5.4.1).</summary>
+    public LogIndex LastLogIndex { get; internal init; }
+
+    /// <summary>Term of the candidate's last entry.</summary>
+    public Term LastLogTerm { get; internal init; }
+
+    /// <summary>
+    /// Whether the leader requested this election with <see cref="TimeoutNow"/>. Then voters grant their vote even if they hear
+    /// that leader (dissertation §4.2.3).
+    /// </summary>
+    internal bool IsTransfer { get; init; }
+}
 
 /// <summary>The receiver voted for the candidate, and its vote is durable.</summary>
-/// <param name="Cluster">The voter's cluster.</param>
-/// <param name="From">The voter.</param>
-/// <param name="Term">The term of the vote; it counts in no other term.</param>
-internal sealed record VoteGranted(ClusterId Cluster, NodeId From, Term Term) : RaftRpc(Cluster, From, Term);
+public sealed record VoteGranted : RaftRpc
+{
+    internal VoteGranted(ClusterId cluster, NodeId from, Term term)
+        : base(cluster, from, term)
+    {
+    }
+}
 
 /// <summary>The receiver did not vote for the candidate.</summary>
-/// <param name="Cluster">The voter's cluster.</param>
-/// <param name="From">The voter.</param>
-/// <param name="Term">The voter's term.</param>
-/// <param name="Reason">Why the vote was denied.</param>
-internal sealed record VoteDenied(ClusterId Cluster, NodeId From, Term Term, VoteDenial Reason)
-    : RaftRpc(Cluster, From, Term);
+public sealed record VoteDenied : RaftRpc
+{
+    internal VoteDenied(ClusterId cluster, NodeId from, Term term, VoteDenial reason)
+        : base(cluster, from, term) => Reason = reason;
+
+    /// <summary>Why the vote was denied.</summary>
+    public VoteDenial Reason { get; internal init; }
+}
 
 /// <summary>Why a vote was denied.</summary>
-internal enum VoteDenial
+public enum VoteDenial
 {
     /// <summary>The candidate's term is older than the voter's (§5.1).</summary>
     StaleTerm = 0,

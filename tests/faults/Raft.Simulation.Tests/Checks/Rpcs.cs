@@ -43,7 +43,7 @@ internal static class Rpcs
             new Term(previousTerm),
             entries,
             new LogIndex(commit),
-            Round: 0);
+            round: 0);
 
     public static AppendAccepted Accepted(int from, long term, long match, long round = 0) =>
         new(Cluster, CheckedRun.Id(from), new Term(term), new LogIndex(match), round);
@@ -55,7 +55,7 @@ internal static class Rpcs
         new(Cluster, CheckedRun.Id(from), new Term(term), readId, new LogIndex(index));
 
     public static AppendRejected Rejected(int from, long term, long rejected) =>
-        new(Cluster, CheckedRun.Id(from), new Term(term), new LogIndex(rejected), null, new LogIndex(1), Round: 0);
+        new(Cluster, CheckedRun.Id(from), new Term(term), new LogIndex(rejected), null, new LogIndex(1), round: 0);
 
     public static AppendOutdated Outdated(int from, long term) => new(Cluster, CheckedRun.Id(from), new Term(term));
 }

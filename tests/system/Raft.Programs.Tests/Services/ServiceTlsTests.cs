@@ -61,7 +61,7 @@ public sealed class ServiceTlsTests : IAsyncLifetime
         var n1 = Resolve(nodes[2], nodes[0], "/user/raft-a");
         var before = await n1.Ask<NodeStatus>(GetStatus.Instance, Patience);
         var (term, inbox) = (new Term(1_000_000), Inbox.Create(nodes[2]));
-        RequestVote VoteFor(string node) => new(before.ClusterId, new NodeId(node), term, LogIndex.Zero, term, IsTransfer: true)
+        RequestVote VoteFor(string node) => new(before.ClusterId, new NodeId(node), term, LogIndex.Zero, term, isTransfer: true)
         {
             Journal = new JournalStamp(Number: 0, Position: 1),
         };

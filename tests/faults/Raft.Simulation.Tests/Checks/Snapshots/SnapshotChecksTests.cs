@@ -88,7 +88,7 @@ public sealed class SnapshotChecksTests
     {
         var check = new InstalledIsRestored();
         var run = Committed(check);
-        var accepted = new AppendAccepted(new ClusterId("c"), run[2].Id, new Term(2), new LogIndex(5), Round: 0);
+        var accepted = new AppendAccepted(new ClusterId("c"), run[2].Id, new Term(2), new LogIndex(5), round: 0);
         run.Change(2, s => s with { StartIndex = new LogIndex(5), CommitIndex = new LogIndex(5) });
 
         Assert.Throws<ViolationException>(() => check.OnRpcSent(run.Cluster, run[2], run[1].Id, accepted));

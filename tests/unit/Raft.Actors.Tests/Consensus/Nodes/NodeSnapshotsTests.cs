@@ -225,7 +225,7 @@ public sealed class NodeSnapshotsTests
 
     private void Receive(long last) => _snapshots.Receive(
         new InstallSnapshot(
-            new ClusterId("c"), new NodeId("n2"), new Term(1), Point(last), Length: 3, Offset: 0, default, Part: 1, Round: 1),
+            new ClusterId("c"), new NodeId("n2"), new Term(1), Point(last), length: 3, offset: 0, default, part: 1, round: 1),
         lastSequenceNr: 1);
 
     private void Ask(RecordingRef asker, long commitIndex, int now = 0) =>

@@ -14,13 +14,13 @@ public sealed class RpcGuardTests
     private static readonly Term Current = new(5);
 
     private static readonly AppendEntries Append = new(
-        Cluster, N1, Current, new LogIndex(2), new Term(1), Logs.Entries(after: 2, 1, 3, 5), new LogIndex(2), Round: 4);
+        Cluster, N1, Current, new LogIndex(2), new Term(1), Logs.Entries(after: 2, 1, 3, 5), new LogIndex(2), round: 4);
 
     private static readonly RequestVote Vote = new(Cluster, N1, Current, new LogIndex(2), new Term(4));
-    private static readonly AppendAccepted Accepted = new(Cluster, N1, Current, new LogIndex(2), Round: 4);
+    private static readonly AppendAccepted Accepted = new(Cluster, N1, Current, new LogIndex(2), round: 4);
 
     private static readonly AppendRejected Rejected =
-        new(Cluster, N1, Current, new LogIndex(2), new Term(1), new LogIndex(1), Round: 4);
+        new(Cluster, N1, Current, new LogIndex(2), new Term(1), new LogIndex(1), round: 4);
 
     [Fact]
     public void What_a_working_peer_sends_is_accepted() =>

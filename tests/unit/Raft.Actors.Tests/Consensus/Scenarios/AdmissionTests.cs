@@ -12,9 +12,9 @@ public sealed class AdmissionTests : RaftScenario
     private static readonly LogIndex Last = new(2);
 
     private static readonly RequestVote Vote = new(Cluster, Sender, Two, Last, Two);
-    private static readonly AppendEntries Append = new(Cluster, Sender, Two, Last, Two, [Entry(3, 2)], Last, Round: 0);
-    private static readonly AppendAccepted Accepted = new(Cluster, Sender, Two, Last, Round: 0);
-    private static readonly AppendRejected Rejected = new(Cluster, Sender, Two, Last, null, Last, Round: 0);
+    private static readonly AppendEntries Append = new(Cluster, Sender, Two, Last, Two, [Entry(3, 2)], Last, round: 0);
+    private static readonly AppendAccepted Accepted = new(Cluster, Sender, Two, Last, round: 0);
+    private static readonly AppendRejected Rejected = new(Cluster, Sender, Two, Last, null, Last, round: 0);
 
     private static readonly Dictionary<string, (RaftRpc Message, string Reason)> Foreign = new()
     {

@@ -78,7 +78,7 @@ public sealed class BootstrapAloneTests : BootstrapScenario
     }
 
     private AppendEntries Heartbeat(ClusterId cluster) =>
-        new(cluster, N2.Id, new Term(9), new LogIndex(9), new Term(9), [], LogIndex.Zero, Round: 1) { HasChangedMembers = true };
+        new(cluster, N2.Id, new Term(9), new LogIndex(9), new Term(9), [], LogIndex.Zero, round: 1) { HasChangedMembers = true };
 
     private ClusterExists Existence(ClusterId cluster, Peer from)
     {

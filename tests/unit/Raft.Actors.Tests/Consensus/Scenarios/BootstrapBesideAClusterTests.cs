@@ -198,5 +198,5 @@ public sealed class BootstrapBesideAClusterTests : BootstrapScenario
     }
 
     private static AppendEntries Append(ClusterId cluster, Peer leader) =>
-        new(cluster, leader.Id, new Term(1), LogIndex.Zero, Term.Zero, [Entry(1, 1)], LogIndex.Zero, Round: 1);
+        new(cluster, leader.Id, new Term(1), LogIndex.Zero, Term.Zero, [Entry(1, 1)], LogIndex.Zero, round: 1);
 }

@@ -196,7 +196,7 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Advance(ElectionTimeout);
         var status = Status();
 
-        N5.Sends(new AppendAccepted(Recovery.Cluster, N5.Id, status.Term, status.LastLogIndex, Round: 1));
+        N5.Sends(new AppendAccepted(Recovery.Cluster, N5.Id, status.Term, status.LastLogIndex, round: 1));
         HeartbeatIntervalPasses();
 
         Assert.Equal(["n1", "n5"], Status().Members.Select(m => m.NodeId.Value));
@@ -345,7 +345,7 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Settle();
         CrashAndRestart();
 
-        N2.Sends(new AppendEntries(Cluster, N2.Id, new Term(3), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, Round: 1)
+        N2.Sends(new AppendEntries(Cluster, N2.Id, new Term(3), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, round: 1)
         {
             Journal = new JournalStamp(Number: 5, Position: 1, RecoveryNumber: number),
         });

@@ -27,7 +27,7 @@ public sealed class FollowerLogTests : RaftScenario
         Node(log: Terms(1, 1));
         N2.Appends(term: 3, previous: (7, 2), [Entry(8, 3)], round: 5);
         Assert.Equal(
-            new AppendRejected(Cluster, N1, new Term(3), new LogIndex(7), null, new LogIndex(3), Round: 5),
+            new AppendRejected(Cluster, N1, new Term(3), new LogIndex(7), null, new LogIndex(3), round: 5),
             N2.Expects<AppendRejected>());
         Assert.Equal([1, 1], LogTerms());
     }

@@ -100,7 +100,7 @@ public sealed class InstallSnapshotTests : RaftScenario
         N2.Appends(term: 2, previous: (5, 2), [Entry(6, 2)], commit: 6);
         N2.TakeAll();
         N2.Sends(new InstallSnapshot(
-            Cluster, N2.Id, new Term(2), Last with { Index = new LogIndex(4) }, _state.Length, 0, _state, Part: 9, Round: 0));
+            Cluster, N2.Id, new Term(2), Last with { Index = new LogIndex(4) }, _state.Length, 0, _state, part: 9, round: 0));
         N2.ExpectsAccepted(match: 4);
         Assert.Equal((6, 6), (Status().CommitIndex.Value, Status().LastApplied.Value));
     }
@@ -173,8 +173,8 @@ public sealed class InstallSnapshotTests : RaftScenario
             length,
             offset,
             new byte[bytes],
-            Part: 1,
-            Round: 0));
+            part: 1,
+            round: 0));
         Assert.Contains("InstallSnapshot from n2 was refused", N2.Expects<RpcRefused>().Reason, StringComparison.Ordinal);
         Assert.Equal(1, Status().LastLogIndex.Value);
     }
@@ -183,7 +183,7 @@ public sealed class InstallSnapshotTests : RaftScenario
     public void A_state_that_can_not_be_read_stops_the_node_before_it_says_that_it_has_it()
     {
         Node(log: Terms(1), term: 2);
-        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, 4, 0, new byte[] { 9, 0, 0, 0 }, Part: 1, Round: 0));
+        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, 4, 0, new byte[] { 9, 0, 0, 0 }, part: 1, round: 0));
         Assert.Contains("the state machine failed", HaltReason(), StringComparison.Ordinal);
         ExpectsReceived(4);
     }
@@ -207,7 +207,7 @@ public sealed class InstallSnapshotTests : RaftScenario
     public void A_member_whose_newer_journal_a_snapshot_names_seeks_readmission()
     {
         Node(log: Terms(1), term: 2);
-        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, _state.Length, 0, _state, Part: 1, Round: 0)
+        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, _state.Length, 0, _state, part: 1, round: 0)
         {
             Incarnations = [new Incarnation(N1, 99), new Incarnation(N2.Id, 2), new Incarnation(N3.Id, 3)],
         });
@@ -255,7 +255,7 @@ public sealed class InstallSnapshotTests : RaftScenario
 
     private void Sends(ReadOnlyMemory<byte> state)
     {
-        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, state.Length, 0, state, Part: 1, Round: 0));
+        N2.Sends(new InstallSnapshot(Cluster, N2.Id, new Term(2), Last, state.Length, 0, state, part: 1, round: 0));
         Settle();
     }
 
@@ -268,7 +268,7 @@ public sealed class InstallSnapshotTests : RaftScenario
         at,
         _state.Slice(at, Math.Min(bytes, _state.Length - at)),
         part,
-        Round: 0);
+        round: 0);
 
     private void ExpectsReceived(long offset) => Assert.Equal(offset, N2.Expects<SnapshotReceived>().Offset);
 

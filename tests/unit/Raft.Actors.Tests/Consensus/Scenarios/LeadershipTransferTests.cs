@@ -52,7 +52,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         var term = EstablishedLeader();
         Transfer(N2);
         var command = Client.Proposes("a");
-        N2.Sends(new RequestVote(Cluster, N2.Id, new Term(term + 1), new LogIndex(1), new Term(term), IsTransfer: true));
+        N2.Sends(new RequestVote(Cluster, N2.Id, new Term(term + 1), new LogIndex(1), new Term(term), isTransfer: true));
         Assert.Equal(command, Client.Expects<NotLeader>().RequestId);
         Assert.Equal(N2.Id, Status().VotedFor);
         _operator.ExpectNoMsg(TimeSpan.Zero);
@@ -217,7 +217,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         Node(Terms(1), settings: "raft.pre-vote = on");
         N2.Heartbeats(term: 1, (1, 1));
         N2.TakeAll();
-        N3.Sends(new RequestVote(Cluster, N3.Id, new Term(2), new LogIndex(1), new Term(1), IsTransfer: true));
+        N3.Sends(new RequestVote(Cluster, N3.Id, new Term(2), new LogIndex(1), new Term(1), isTransfer: true));
         Assert.Equal(2, N3.Expects<VoteGranted>().Term.Value);
     }
 

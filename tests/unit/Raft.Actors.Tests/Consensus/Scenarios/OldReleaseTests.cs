@@ -14,7 +14,7 @@ public sealed class OldReleaseTests : RaftScenario
     private protected override PeerReleases Releases { get; } = new();
 
     private AppendEntries Append =>
-        new(Cluster, N2.Id, new Term(2), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, Round: 1) { Journal = new(0, 5) };
+        new(Cluster, N2.Id, new Term(2), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, round: 1) { Journal = new(0, 5) };
 
     private LinkProbe OldProbe => new(N2.Id, HearsNothing: false);
 

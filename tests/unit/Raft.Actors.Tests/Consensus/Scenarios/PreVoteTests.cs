@@ -274,5 +274,5 @@ public sealed class PreVoteTests : RaftScenario
 
     private static void AsksForPreVote(Peer peer, long term, long lastIndex, long lastTerm) =>
         peer.Sends(new RequestPreVote(
-            Cluster, peer.Id, new Term(term), Attempt: 42, new LogIndex(lastIndex), new Term(lastTerm)));
+            Cluster, peer.Id, new Term(term), attempt: 42, new LogIndex(lastIndex), new Term(lastTerm)));
 }

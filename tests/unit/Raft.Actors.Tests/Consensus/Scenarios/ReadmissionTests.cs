@@ -95,7 +95,7 @@ public sealed class ReadmissionTests : RaftScenario
         N2.AsksForVote(term: 9, lastIndex: 50, lastTerm: 8);
 
         Assert.Equal(VoteDenial.AwaitsReadmission, N2.Expects<VoteDenied>().Reason);
-        N2.Sends(new RequestPreVote(Cluster, N2.Id, new Term(9), Attempt: 1, new LogIndex(50), new Term(8)));
+        N2.Sends(new RequestPreVote(Cluster, N2.Id, new Term(9), attempt: 1, new LogIndex(50), new Term(8)));
         Assert.Equal(VoteDenial.AwaitsReadmission, N2.Expects<PreVoteDenied>().Reason);
     }
 
@@ -282,7 +282,7 @@ public sealed class ReadmissionTests : RaftScenario
         HeartbeatIntervalPasses();
         TakeAll();
 
-        N3.Sends(new AppendRejected(Cluster, N3.Id, new Term(term), new LogIndex(1), null, new LogIndex(1), Round: 2)
+        N3.Sends(new AppendRejected(Cluster, N3.Id, new Term(term), new LogIndex(1), null, new LogIndex(1), round: 2)
         {
             Journal = new JournalStamp(5, Position: 41),
         });
@@ -359,13 +359,13 @@ public sealed class ReadmissionTests : RaftScenario
         new(new LogIndex(index), new Term(term), EntryKind.Readmission, member.Encode());
 
     private static void Rejects(Peer peer, long term, JournalStamp journal) =>
-        peer.Sends(new AppendRejected(Cluster, peer.Id, new Term(term), new LogIndex(1), null, new LogIndex(1), Round: 0)
+        peer.Sends(new AppendRejected(Cluster, peer.Id, new Term(term), new LogIndex(1), null, new LogIndex(1), round: 0)
         {
             Journal = journal,
         });
 
     private static void Accepts(Peer peer, long term, long match, JournalStamp journal) =>
-        peer.Sends(new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(match), Round: 0) { Journal = journal });
+        peer.Sends(new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(match), round: 0) { Journal = journal });
 
     private string WhyAbsent() => Down().Reason;
 }

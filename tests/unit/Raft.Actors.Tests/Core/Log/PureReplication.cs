@@ -42,7 +42,7 @@ internal sealed class PureLeader(RaftLog log, LogIndex electedAt, int window = 2
         log.TermAt(previous)!.Value,
         count == 0 ? [] : log.Slice(previous.Next(), count, int.MaxValue),
         LogIndex.Zero,
-        Round: 0);
+        round: 0);
 
     /// <summary>All messages that may be sent now.</summary>
     public IReadOnlyList<AppendEntries> Send()

@@ -44,14 +44,14 @@ public sealed class EncodeOnceTests
     }
 
     private AppendEntries Append() => new(
-        new ClusterId("c"), new NodeId("n1"), new Term(2), new LogIndex(7), new Term(1), _batch, LogIndex.Zero, Round: 1);
+        new ClusterId("c"), new NodeId("n1"), new Term(2), new LogIndex(7), new Term(1), _batch, LogIndex.Zero, round: 1);
 
     private AppendEntries Follower() => (AppendEntries)Bytes.RoundTrip(Append());
 
     private static byte[] Encoded(LogEntry[] entries)
     {
         var append = AppendEntriesRpc.Parser.ParseFrom(Bytes.Of(new AppendEntries(
-            new ClusterId("c"), new NodeId("n1"), new Term(2), new LogIndex(7), new Term(1), entries, LogIndex.Zero, Round: 1)));
+            new ClusterId("c"), new NodeId("n1"), new Term(2), new LogIndex(7), new Term(1), entries, LogIndex.Zero, round: 1)));
         return [.. append.Entries.Span, UnknownField, 77];
     }
 

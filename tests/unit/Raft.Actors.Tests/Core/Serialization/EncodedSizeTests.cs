@@ -92,7 +92,7 @@ public sealed class EncodedSizeTests
             new Term(long.MaxValue),
             entries,
             LogIndex.Limit,
-            Round: long.MaxValue);
+            round: long.MaxValue);
 
         Assert.NotEmpty(entries);
         Assert.InRange(Bytes.Of(message).Length, 1, Frame - Envelope);

@@ -73,7 +73,9 @@ internal static class RandomMessages
     /// <summary>Calls the constructor with the most parameters: the primary one of a record.</summary>
     private static Gen<object> Made(Type type)
     {
-        var constructor = type.GetConstructors().MaxBy(c => c.GetParameters().Length)
+        var hidden = type.IsSubclassOf(typeof(RaftRpc)) ? BindingFlags.NonPublic : default;
+        var constructor = type.GetConstructors(BindingFlags.Public | BindingFlags.Instance | hidden)
+            .MaxBy(c => c.GetParameters().Length)
             ?? throw new InvalidOperationException($"{type} has no public constructor.");
         var arguments = Gen.Const(ImmutableList<object?>.Empty);
         foreach (var parameter in constructor.GetParameters())

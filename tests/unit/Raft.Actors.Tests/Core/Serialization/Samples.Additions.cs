@@ -261,13 +261,13 @@ internal static partial class Samples
             IsHibernating = true,
             Preference = LeadershipPreference.Avoid,
         },
-        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), Round: 41)
+        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), round: 41)
         {
             Traces = [new EntryTrace(new LogIndex(300), Trace)],
             HasChangedMembers = true,
             HibernationEpoch = 1L << 40,
         },
-        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
+        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), round: 41, LeadershipPreference.Avoid)
         {
             Features = default(FeatureSet),
             KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
@@ -281,7 +281,7 @@ internal static partial class Samples
         WholeStatus with { SnapshotProblem = "The state can't be written." },
         new ReadSnapshot(new LogIndex(300), Offset: 512) { Cluster = Cluster },
         new SnapshotBytes(N1, Cluster, Last, Length: 1000, Hash: new UInt128(1, 2), Bytes("state")),
-        new InstallSnapshot(Cluster, N1, Term7, Last, Length: 1000, Offset: 512, Bytes("state"), Part: 3, Round: 41)
+        new InstallSnapshot(Cluster, N1, Term7, Last, length: 1000, offset: 512, Bytes("state"), part: 3, round: 41)
         {
             Hash = new UInt128(1, 2),
             Incarnations = Plan.Participants,
@@ -299,18 +299,18 @@ internal static partial class Samples
     /// <summary>What contains the members, or is about them, since they can change.</summary>
     private static IEnumerable<object> WithMembers() =>
     [
-        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), Round: 41)
+        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), round: 41)
         {
             Traces = [new EntryTrace(new LogIndex(300), Trace)],
             HasChangedMembers = true,
         },
         new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true },
-        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
+        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), round: 41, LeadershipPreference.Avoid)
         {
             Features = default(FeatureSet),
             KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
         },
-        new InstallSnapshot(Cluster, N1, Term7, Last, Length: 1000, Offset: 512, Bytes("state"), Part: 3, Round: 41)
+        new InstallSnapshot(Cluster, N1, Term7, Last, length: 1000, offset: 512, Bytes("state"), part: 3, round: 41)
         {
             Incarnations = Plan.Participants,
             Members = Members,

@@ -124,11 +124,11 @@ internal static partial class Samples
         new LinkProbe(N1, HearsNothing: true),
         new LinkProbe(N1, HearsNothing: false),
         new ProcessSignal(N1, Epoch: 1L << 40),
-        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), [], new LogIndex(299), Round: 41)
+        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), [], new LogIndex(299), round: 41)
         {
             HibernationEpoch = 1L << 40,
         },
-        new AppendAccepted(Cluster, N2, Term7, new LogIndex(299), Round: 41) { HibernationEpoch = 1L << 41 },
+        new AppendAccepted(Cluster, N2, Term7, new LogIndex(299), round: 41) { HibernationEpoch = 1L << 41 },
         new RpcBatch([new GroupMessage(new GroupId("orders"), new VoteGranted(Cluster, N2, Term7) { Journal = Journal })])
         {
             IsUrgent = true,

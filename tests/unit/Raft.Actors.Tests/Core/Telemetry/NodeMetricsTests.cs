@@ -22,7 +22,7 @@ public sealed class NodeMetricsTests : RaftScenario
         var hashes = new Fingerprint(new LogIndex(1), Version: 1, LogIndex.Zero, Results: 1, Skips: 0, LogIndex.Zero, State: 0);
         ReplicaReport[] reports = [new(new("n2"), hashes, false), new(new("n3"), hashes with { Results = 2 }, false)];
 
-        N2.Sends(new AppendEntries(Cluster, new("n2"), new Term(1), hashes.Index, new Term(1), [], LogIndex.Zero, Round: 0)
+        N2.Sends(new AppendEntries(Cluster, new("n2"), new Term(1), hashes.Index, new Term(1), [], LogIndex.Zero, round: 0)
         {
             Comparison = new Comparison(hashes.Index, reports, LogIndex.Zero),
         });

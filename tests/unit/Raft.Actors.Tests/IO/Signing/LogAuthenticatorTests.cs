@@ -95,7 +95,7 @@ public sealed class LogAuthenticatorTests
         new Keys().Sign(new Head(Claim.Appended, Cluster, Group, leader, new Term(term), Log(log)[^1].Point));
 
     private Tampering? Append(NodeId leader, int term, string log) => _witness.Check(
-        new AppendEntries(Cluster, leader, new Term(term), LogIndex.Zero, Term.Zero, Log(log), LogIndex.Zero, Round: 1)
+        new AppendEntries(Cluster, leader, new Term(term), LogIndex.Zero, Term.Zero, Log(log), LogIndex.Zero, round: 1)
         {
             Head = Signed(leader, term, log),
         });

@@ -62,11 +62,11 @@ public sealed class SnapshotReceptionTests
         new NodeId(from),
         new Term(term),
         new LogPoint(new LogIndex(index), new Term(2), TimeSpan.Zero),
-        Length: 5,
-        Offset: at,
+        length: 5,
+        offset: at,
         TextMachine.Bytes(data),
-        Part: 1,
-        Round: 1)
+        part: 1,
+        round: 1)
     {
         Hash = 7,
     };
