@@ -140,6 +140,8 @@
       items:
         - name: Simulate your own state machine
           href: simulate-your-own.md
+        - name: Scenario tests
+          href: scenarios.md
         - name: Run the simulation
           href: simulate.md
 - name: Reference

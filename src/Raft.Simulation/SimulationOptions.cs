@@ -80,7 +80,7 @@ public sealed record SimulationOptions
 
     /// <summary>
     /// Settings of the nodes as HOCON, such as <c>raft.heartbeat-interval = 50ms</c>. Settings of a single node are below its
-    /// name, such as <c>nodes.n1.raft.leadership-preference = prefer</c>.
+    /// name, such as <c>nodes.n1.raft.leadership-preference = prefer</c>. A key that nothing reads is refused.
     /// </summary>
     public string Settings { get; init; } = "";
 
@@ -120,5 +120,11 @@ public sealed record SimulationOptions
         : Clients is < 1 or > 1000 ? throw new ArgumentException($"{Clients} clients can't be simulated. Use 1 to 1000.")
         : ThinkTime <= TimeSpan.Zero ? throw new ArgumentException("ThinkTime must be positive.")
         : !Enum.IsDefined(Search) ? throw new ArgumentException($"{Search} is no search. Use Uniform or Targeted.")
-        : this;
+        : WithKnownSettings();
+
+    private SimulationOptions WithKnownSettings()
+    {
+        SimulatedSettings.RefuseUnknownKeys(Settings, Nodes + RunPlan.NonMembersOf(this));
+        return this;
+    }
 }

@@ -18,7 +18,7 @@ internal static class Disks
         ClusterView cluster, ClusterConfiguration members, LogIndex index, Term term, NodeView? except = null) =>
         Agreement.Of(members, (cluster, index, term, except), static (voter, entry) =>
             entry.cluster[voter] is var node && node != entry.except
-            && (node.HasLostData || node.Disk.Log.TermAt(entry.index) == entry.term));
+            && (node.HasLostData || node.IsPlayed || node.Disk.Log.TermAt(entry.index) == entry.term));
 
     /// <summary>
     /// Returns how many voters hold a committed entry. An entry is committed by the members as of this entry, or by later ones,

@@ -49,6 +49,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// <summary>Whether it has lost its disk, or the newest events on it, and has not been readmitted since.</summary>
     public bool HasLostData { get; internal set; }
 
+    /// <summary>Whether an actor of a scenario plays it. Then it has no disk, and what it says is taken as durable.</summary>
+    public bool IsPlayed { get; internal set; }
+
     /// <summary>Whether a fault may have left the journal without the state store that it names.</summary>
     public bool HasHarmedStore { get; internal set; }
 

@@ -53,7 +53,8 @@ internal sealed class Caller(SimulatedWorld world, int index)
         // The first groups are busy, and the last ones have time to hibernate.
         var group = world.LiveGroups[_groups.Next(_groups.Next(world.LiveGroups.Count) + 1)];
         var request = group.Workload.NextRequest(index, _requests);
-        _client = world.AllGroups[request.Group ?? group.Number].Clients[index];
-        _client.Invoke(request);
+        var target = world.AllGroups[request.Group ?? group.Number];
+        _client = target.Clients[index];
+        _client.Invoke(target.Observer.Encode(request));
     }
 }

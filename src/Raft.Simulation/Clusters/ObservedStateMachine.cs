@@ -22,6 +22,9 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
     /// <summary>The user's state machine.</summary>
     public IStateMachine Inner => _machine;
 
+    /// <summary>The index of the last command that the state contains.</summary>
+    public LogIndex LastCommand => _lastCommand;
+
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
     /// <summary>Those of the user's state machine. A store has its leader tasks only if the workload asks for them.</summary>

@@ -27,6 +27,10 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>The name of the property that still holds after <see cref="EndHistory"/>.</summary>
     public const string Recovered = "a lost majority is recovered";
 
+    /// <summary>The name of the property without which a run would pass although it has tested nothing.</summary>
+    private const string Readable = "requests are readable";
+
+    private bool _isMisled;
     private CheckList _checks = new(checks);
     private readonly List<Operation> _history = [];
     private ClusterView _cluster = null!;
@@ -114,7 +118,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         var cluster = Cluster;
         var from = packet.From.Machine;
-        if (from is ClonedMachine) return;
+        if (from is ClonedMachine || from.Divert is not null) return;
         foreach (var check in _checks.OnEncoded)
             check.OnEncoded(from.Name, packet.To.Machine.Name, packet.Message, packet.Encoded.Bytes.Length);
         if (from is not SimulatedNode node) return;
@@ -203,6 +207,9 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         if (HasHistoryEnded) return;
         var index = context.Index;
         var cluster = Cluster;
+
+        if (context.IsUnreadable && group.Workload is not IHostedWorkload)
+            Found(Unreadable($"{machine.GetType().Name} can't read the command of entry {index}"));
 
         // The workload knows best what is wrong.
         (group.Workload as IHostedWorkload)?.OnApplied(node, context, command, machine);
@@ -298,6 +305,21 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         recorder?.OnFault(group, fault);
     }
 
+    /// <summary>Returns a request of the workload with its bytes. Ends the run if the state machine can't read them.</summary>
+    public Request Encode(Request request)
+    {
+        try
+        {
+            return Replay.Codec.Encode(request);
+        }
+        catch (FormatException e)
+        {
+            var violation = Unreadable(e.Message);
+            Found(violation);
+            throw new ViolationException(violation);
+        }
+    }
+
     public Operation OnInvoked(SimulatedClient client, Request request)
     {
         var operation = new Operation(client.Index, request, group.Loop.Steps, group.Loop.Now);
@@ -327,6 +349,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// </summary>
     public void OnInvoked(Operation operation)
     {
+        operation.Codec = Replay.Codec;
         foreach (var check in _checks.OnInvoked) check.OnInvoked(operation);
     }
 
@@ -344,8 +367,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var node = machine as SimulatedNode;
         if (node?.Findings is [var finding, ..])
             Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
-        if (InjectedFaults.Explain(node, error.Cause) || (machine is ClonedMachine && error.Cause is null or NodeHaltedException))
-            return;
+        var mayHalt = machine is ClonedMachine || _isMisled;
+        if (InjectedFaults.Explain(node, error.Cause) || (mayHalt && error.Cause is null or NodeHaltedException)) return;
         foreach (var check in _checks.All)
             check.OnUnexplainedFailure(Cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
     }
@@ -355,6 +378,13 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     /// <summary>Ends the checks whose assumption a scenario breaks on purpose.</summary>
     public void EndChecks(Func<Check, bool> isEnded) => _checks = new CheckList([.. _checks.All.Where(check => !isEnded(check))]);
+
+    /// <summary>A member has broken a promise: these checks end, and a node that notices it is right to halt.</summary>
+    public void OnMisled(Func<Check, bool> isEnded)
+    {
+        (_isMisled, Replay.IsOff) = (true, true);
+        EndChecks(isEnded);
+    }
 
     /// <summary>
     /// Ends the checks before a recovery. Failures still count, except in the system group, whose node halts at a half-emptied
@@ -381,6 +411,9 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             throw;
         }
     }
+
+    private static Violation Unreadable(string why) =>
+        new(Readable, "docs/simulate-your-own.md", "a request tests something only if the state machine can read it", why);
 
     private void ExamineInvariant(NodeView node, LogIndex index, IStateMachine machine)
     {

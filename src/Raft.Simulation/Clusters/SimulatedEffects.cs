@@ -81,6 +81,7 @@ internal sealed class SimulatedEffects : ClientMachine
 
     private void Send(SimulatedEffects source, Effect effect, Request caused, TaskCompletionSource delivered)
     {
+        caused = Group.Observer.Encode(caused);
         var request = new ClientRequest(RequestKind.Command, caused.Payload) { Key = caused.Key };
         var operation = new Operation(Group.Clients.Count, caused, Group.Loop.Steps, Group.Loop.Now);
         _sent.Add(new Sent(source, effect, request, operation, delivered));

@@ -13,7 +13,7 @@ namespace Raft.Simulation.Clusters;
 /// <summary>A node of the cluster, or one that waits outside. Checks observe it.</summary>
 internal class SimulatedNode : NodeMachine, IDiskObserver
 {
-    private static readonly ClusterId SimulatedClusterId = new("simulated");
+    public static readonly ClusterId SimulatedClusterId = new("simulated");
 
     private readonly LossMark _mark;
     private LogShadow _shadow;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
@@ -151,6 +152,32 @@ internal static class SimulatedSettings
         var own = $"{hocon}\nraft {{ group = \"{group}\", members = [{list}], bootstrap-expect = {expect} }}";
         return Read(host + 1, ConfigurationFactory.ParseString(own));
     }
+
+    /// <summary>Refuses a key that nothing reads, as a real node does.</summary>
+    /// <param name="hocon">The settings of a test.</param>
+    /// <param name="nodes">The number of nodes, with those that are no members.</param>
+    /// <exception cref="RaftConfigurationException">There is such a key.</exception>
+    public static void RefuseUnknownKeys(string hocon, int nodes)
+    {
+        if (string.IsNullOrWhiteSpace(hocon)) return;
+        var config = ConfigurationFactory.ParseString(hocon);
+        RefuseUnknownKeys(config, prefix: "", "raft", "akka", "nodes");
+        foreach (var node in KeysOf(config.GetValue("nodes")))
+        {
+            if (!Enumerable.Range(1, nodes).Any(i => node == $"n{i}") || !config.GetValue($"nodes.{node}").IsObject())
+                throw new RaftConfigurationException($"nodes.{node} is not the section of a node. The nodes are n1 to n{nodes}.");
+            RefuseUnknownKeys(config.GetConfig($"nodes.{node}"), $"nodes.{node}.", "raft", "akka");
+        }
+    }
+
+    private static void RefuseUnknownKeys(Config config, string prefix, params string[] sections)
+    {
+        if (KeysOf(config.Root).Except(sections).FirstOrDefault() is { } key)
+            throw new RaftConfigurationException($"Nothing reads {prefix}{key}. Settings are below {prefix}raft.");
+        if (UnknownKeys.In(config).FirstOrDefault() is { } why) throw new RaftConfigurationException(prefix + why);
+    }
+
+    private static string[] KeysOf(HoconValue? section) => section?.GetObject() is { } own ? [.. own.Items.Keys] : [];
 
     private static bool SaysHowToLead(string hocon)
     {

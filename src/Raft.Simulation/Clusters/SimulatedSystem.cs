@@ -12,7 +12,8 @@ internal sealed class SimulatedSystem
     [ThreadStatic]
     private static SimulatedSystem? _ofThisThread;
 
-    private bool _isRented;
+    /// <summary>A scenario may end in another thread.</summary>
+    private volatile bool _isRented;
 
     private SimulatedSystem()
     {

@@ -31,6 +31,13 @@ internal sealed class StateReplay(Workload workload)
     /// <summary>Whether a scenario lets state machines diverge on purpose.</summary>
     public bool IsOff { get; set; }
 
+    /// <summary>That of its state machine, which is there even while no node runs.</summary>
+    public MachineCodec Codec => field ??= MachineCodec.Of(_machine);
+
+    /// <summary>Returns the commands that were applied up to an entry.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> CommandsUpTo(LogIndex index) =>
+        _commands.Where(one => one.Context.Index <= index).Select(one => one.Command);
+
     public void OnApplied(CommandContext context, ReadOnlyMemory<byte> command)
     {
         if (_commands.Count > 0 && context.Index <= _commands[^1].Context.Index) return;

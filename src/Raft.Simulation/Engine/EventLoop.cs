@@ -34,7 +34,7 @@ internal sealed class EventLoop
     private readonly OrderedDictionary<string, SimulatedProcess> _processes = new(StringComparer.Ordinal);
     private bool _isCleaning;
     private Random _random = new SeededRandom(0, "start");
-    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private int _thread = Environment.CurrentManagedThreadId;
     private long _timedEvents;
     private long _stepsAtThisMoment;
     private long _processesSoFar;
@@ -76,6 +76,9 @@ internal sealed class EventLoop
     /// <summary>Called after each step of a process.</summary>
     public Action<SimulatedProcess> Stepped { get; private set; } = _ => { };
 
+    /// <summary>Lets a scenario put something around the timer of a message; null in any other run.</summary>
+    public Func<object, TimedEvent, TimedEvent>? WrapTimer { get; set; }
+
     /// <summary>Returns the loop of an ActorSystem, by its configuration.</summary>
     public static EventLoop Of(Config config) =>
         config.GetString(Key) is var id && Loops.TryGetValue(id, out var reference) && reference.TryGetTarget(out var loop)
@@ -85,10 +88,14 @@ internal sealed class EventLoop
     /// <summary>The ActorSystem is complete: from now on everything runs in <see cref="Step"/>.</summary>
     public void OnStarted() => IsStarting = false;
 
+    /// <summary>The caller makes sure that the former thread has left the loop.</summary>
+    public void MoveToThisThread() => _thread = Environment.CurrentManagedThreadId;
+
     /// <summary>Begins a run at time zero, with nothing to do, in the order that the seed determines.</summary>
     public void Begin(Random random, Action<SimulatedProcess> stepped)
     {
-        (_random, Stepped) = (random, stepped);
+        MoveToThisThread();
+        (_random, Stepped, WrapTimer) = (random, stepped, null);
         (Now, Steps, _timedEvents, Hash) = (TimeSpan.Zero, 0, 0, 0UL);
     }
 

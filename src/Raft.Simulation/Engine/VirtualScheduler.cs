@@ -24,8 +24,11 @@ internal sealed class VirtualScheduler : SchedulerBase, IDateTimeOffsetNowTimePr
     protected override DateTimeOffset TimeNow => Epoch + MonotonicClock + (_loop.Current?.WallClockError ?? TimeSpan.Zero);
 
     protected override void InternalScheduleTellOnce(
-        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(delay, new TellTimer(_loop.Current, receiver, message, sender, cancelable));
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable)
+    {
+        var timer = new TellTimer(_loop.Current, receiver, message, sender, cancelable);
+        Schedule(delay, delay > TimeSpan.Zero && _loop.WrapTimer is { } wrap ? wrap(message, timer) : timer);
+    }
 
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
@@ -54,7 +57,7 @@ internal sealed class VirtualScheduler : SchedulerBase, IDateTimeOffsetNowTimePr
         TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         InternalScheduleRepeatedly(initialDelay, interval, action.Run, cancelable);
 
-    private void Schedule(TimeSpan delay, Timer timer) => _loop.Schedule(delay / (_loop.Current?.ClockRate ?? 1), timer);
+    private void Schedule(TimeSpan delay, TimedEvent timer) => _loop.Schedule(delay / (_loop.Current?.ClockRate ?? 1), timer);
 
     private abstract class Timer(SimulatedProcess? process, ICancelable? cancelable) : TimedEvent
     {

@@ -21,6 +21,9 @@ internal abstract class Machine(string name, int number, int groupNumber)
     /// <summary>The process on it; null while it is down.</summary>
     public NetworkedProcess? Process { get; protected set; }
 
+    /// <summary>Gets the sender and each message in place of a process, if an actor of a scenario plays the machine.</summary>
+    public Action<Machine, object>? Divert { get; set; }
+
     /// <summary>Whether its messages are shown to the checks of its group.</summary>
     public virtual bool IsObserved => true;
 

@@ -115,6 +115,11 @@ internal sealed class SimulatedNetwork(
         {
             observer.OnEnded(packet, MessageFate.Cut, loop.Now);
         }
+        else if (packet.To.Machine.Divert is { } divert)
+        {
+            observer.OnEnded(packet, MessageFate.Delivered, loop.Now);
+            divert(packet.From.Machine, packet.Encoded.Decode());
+        }
         else if (packet.To.Machine.Process is not { } process)
         {
             observer.OnEnded(packet, MessageFate.ReceiverDown, loop.Now);
@@ -143,6 +148,6 @@ internal interface INetworkObserver
     /// <summary>The message arrives; <paramref name="message"/> is the decoded message.</summary>
     void OnDelivered(Packet packet, object message);
 
-    /// <summary>The message does not arrive.</summary>
+    /// <summary>The message reaches no process.</summary>
     void OnEnded(Packet packet, MessageFate fate, TimeSpan? arrival);
 }

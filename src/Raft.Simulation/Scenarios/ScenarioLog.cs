@@ -14,10 +14,16 @@ internal static class ScenarioLog
     /// <summary>
     /// Creates the entries of a drawn log. An entry without a command gets one that names its index and term.
     /// </summary>
-    public static IReadOnlyList<LogEntry> Entries(string drawn) =>
+    /// <param name="drawn">The entries.</param>
+    /// <param name="after">The index before the first one.</param>
+    /// <param name="hasNoOps">Whether an entry without a command is a no-op instead.</param>
+    public static IReadOnlyList<LogEntry> Entries(string drawn, long after, bool hasNoOps) =>
     [
-        .. Parse(drawn).Select((e, i) => new LogEntry(
-            new LogIndex(i + 1), e.Term, EntryKind.Command, Encoding.UTF8.GetBytes(e.Command ?? $"{i + 1}@{e.Term}"))),
+        .. from e in Parse(drawn).Index()
+           let index = new LogIndex(after + e.Index + 1)
+           let command = e.Item.Command ?? (hasNoOps ? null : $"{index}@{e.Item.Term}")
+           select new LogEntry(
+               index, e.Item.Term, command is null ? EntryKind.NoOp : EntryKind.Command, Encoding.UTF8.GetBytes(command ?? "")),
     ];
 
     /// <summary>Whether a log matches the drawn one.</summary>

@@ -7,13 +7,14 @@ public sealed record ScenarioOptions
 {
     /// <summary>
     /// Settings of the nodes as HOCON, such as <c>raft.max-inflight-appends = 3</c>. Settings of a single node are below its
-    /// name, such as <c>nodes.n1.raft.leadership-preference = prefer</c>.
+    /// name, such as <c>nodes.n1.raft.leadership-preference = prefer</c>. The defaults are those of production, and a key
+    /// that nothing reads is refused.
     /// </summary>
     public string Settings { get; init; } = "";
 
     /// <summary>
     /// Whether election timers run, with the timeouts of <c>reference.conf</c> or of <see cref="Settings"/>. Without them a node
-    /// campaigns only when the scenario says so; pre-vote and check-quorum, which depend on time, are off.
+    /// campaigns only when the scenario says so. All other timers run in both cases.
     /// </summary>
     public bool HasElectionTimers { get; init; }
 

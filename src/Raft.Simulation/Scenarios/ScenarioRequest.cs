@@ -21,14 +21,26 @@ public sealed class ScenarioRequest
     internal ReadOnlyMemory<byte> Result => _operation.Result;
 
     /// <summary>Expects that the request was done: the command is committed and applied, or the query answered.</summary>
-    /// <param name="result">The expected result of the state machine, as text; null to accept any.</param>
+    /// <param name="result">The expected result of the state machine; a string is its raw text. Null accepts any.</param>
     /// <exception cref="ScenarioException">The request was not done, or has another result.</exception>
-    public void ExpectDone(string? result = null)
+    public void ExpectDone(object? result = null)
     {
         Expect(OperationOutcome.Done);
-        var text = Encoding.UTF8.GetString(_operation.Result.Span);
-        if (result is not null && text != result)
-            throw _cluster.Failed($"{this} is expected to give '{result}'", $"it gave '{text}'");
+        if (result is null) return;
+        var expected = _cluster.Codec.EncodeResult(_operation.Request.Kind, result).Span;
+        if (!expected.SequenceEqual(Result.Span))
+            throw _cluster.Failed(
+                $"{this} is expected to give '{Encoding.UTF8.GetString(expected)}'",
+                $"it gave '{Encoding.UTF8.GetString(Result.Span)}'");
+    }
+
+    /// <summary>Expects that the request to a typed state machine was done, and returns its result.</summary>
+    /// <typeparam name="T">The type of the state machine's results, or of its answers for a query.</typeparam>
+    /// <exception cref="ScenarioException">The request was not done.</exception>
+    public T ExpectDone<T>()
+    {
+        Expect(OperationOutcome.Done);
+        return _operation.ResultAs<T>();
     }
 
     /// <summary>Expects that the request has had no effect and never will.</summary>

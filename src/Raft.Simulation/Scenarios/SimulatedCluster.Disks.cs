@@ -9,7 +9,7 @@ public sealed partial class SimulatedCluster
 {
     /// <summary>
     /// Puts a log on the disk of a node that has not been started, as in the figures of the paper. Entries without a command get
-    /// one that names their index and term.
+    /// one that names their index and term; for a typed state machine they are no-ops.
     /// </summary>
     /// <param name="node">The node, such as <c>n1</c>.</param>
     /// <param name="log">The log, such as <c>1 1 1 4 4 5 5 6 6 6</c>; empty for none.</param>
@@ -17,9 +17,11 @@ public sealed partial class SimulatedCluster
     /// <param name="votedFor">The node's vote in that term; null for none.</param>
     public void Given(string node, string log, long term = 0, string? votedFor = null)
     {
+        using var turn = TakeTurn();
         var target = Node(node);
         if (target.Disk.Rows > 0) throw new InvalidOperationException($"{node} already has a journal.");
-        var entries = ScenarioLog.Entries(log);
+        var entries = ScenarioLog.Entries(log, after: 0, hasNoOps: Codec.IsTyped);
+        RequireReadable(entries);
         var current = term > 0 || entries.Count == 0 ? new Term(term) : entries[^1].Term;
         target.WriteBootstrap();
         target.Disk.Store(new TermStarted(current, votedFor is null ? null : new NodeId(votedFor)));
@@ -33,6 +35,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void HoldDisk(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes))
         {
             node.Disk.IsHeld = true;
@@ -47,6 +50,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">No write is held.</exception>
     public void DoOneWrite(string node)
     {
+        using var turn = TakeTurn();
         var disk = Node(node).Disk;
         if (disk.Held == 0) throw Failed($"a write of {node} is expected to be held", "there is none");
         disk.LetThrough();
@@ -57,6 +61,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void ReleaseDisk(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) Release(node);
         Settle();
     }
@@ -66,6 +71,7 @@ public sealed partial class SimulatedCluster
     /// <param name="time">The duration.</param>
     public void StallDisk(string nodes, TimeSpan time)
     {
+        using var turn = TakeTurn();
         HoldDisk(nodes);
         foreach (var node in Nodes(nodes)) Group.Loop.Schedule(time, () => Release(node));
     }
@@ -77,6 +83,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void FailWrites(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) node.Disk.Trouble.Failures = 1;
     }
 
@@ -84,6 +91,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void RejectWrites(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) node.Disk.Trouble.Rejections = 1;
     }
 
@@ -94,6 +102,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void FailWritesFalsely(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) node.Disk.Trouble.FalseFailures = 1;
     }
 
@@ -101,6 +110,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void MendDisk(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var trouble in Nodes(nodes).Select(n => n.Disk.Trouble))
             (trouble.Failures, trouble.Rejections, trouble.FalseFailures) = (0, 0, 0);
     }
@@ -109,6 +119,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void LoseDisk(string nodes)
     {
+        using var turn = TakeTurn();
         Crash(nodes);
         foreach (var node in Nodes(nodes)) node.LoseDisk(isNoticed: true);
         Settle();
@@ -118,6 +129,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void LoseFolder(string nodes)
     {
+        using var turn = TakeTurn();
         Crash(nodes);
         foreach (var node in Nodes(nodes)) node.LoseDisk(isNoticed: false);
         Settle();
@@ -141,6 +153,7 @@ public sealed partial class SimulatedCluster
 
     private void FlipBit(string node, int sequenceNr, bool isDamaged)
     {
+        using var turn = TakeTurn();
         var target = Node(node);
         if (target.Process is not null) throw new InvalidOperationException($"{node} is running. Crash it first.");
         target.Disk.FlipBit((sequenceNr == 0 ? target.Disk.Rows : sequenceNr) - 1);

@@ -1,6 +1,7 @@
 using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Scenarios;
 
@@ -15,6 +16,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectLeader(string node)
     {
+        using var turn = TakeTurn();
         ExpectRole(node, RaftRole.Leader);
         var term = StateOf(node).Term;
         var rival = Group.Nodes.FirstOrDefault(
@@ -28,6 +30,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">One of them leads.</exception>
     public void ExpectNoLeader(string? nodes = null)
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in nodes is null ? Group.Nodes : Nodes(nodes))
         {
@@ -48,6 +51,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectFollowers(string nodes, string leader)
     {
+        using var turn = TakeTurn();
         ExpectRole(nodes, RaftRole.Follower);
         Expect(nodes, "leader", leader, n => n.View.State.Leader?.Value);
     }
@@ -72,6 +76,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectLog(string nodes, string log)
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in Nodes(nodes))
         {
@@ -87,6 +92,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectOnDisk(string nodes, string log)
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in Nodes(nodes))
         {
@@ -119,15 +125,30 @@ public sealed partial class SimulatedCluster
 
     /// <summary>Expects the state machines of these nodes to have applied these commands and no others.</summary>
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
-    /// <param name="commands">The commands, such as <c>a b c</c>; empty for none.</param>
+    /// <param name="commands">The raw texts of the commands, such as <c>a b c</c>; empty for none.</param>
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectApplied(string nodes, string commands) => Expect(nodes, "applied commands", $"'{commands}'", Applied);
+
+    /// <summary>Expects the state machines of these nodes to have applied these typed commands and no others.</summary>
+    /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
+    /// <param name="commands">The commands, in order.</param>
+    /// <exception cref="ScenarioException">The expectation fails.</exception>
+    public void ExpectApplied(string nodes, params IReadOnlyList<object> commands)
+    {
+        using var turn = TakeTurn();
+        ReadOnlyMemory<byte>[] expected = [.. commands.Select(command => Encode(Request.Command(command)).Payload)];
+        ExpectApplied(nodes, Words(expected));
+
+        // Different bytes that are not UTF-8 may have the same text.
+        Expect(nodes, "bytes of the applied commands", Hex(expected), node => Hex(CommandsOf(node)));
+    }
 
     /// <summary>Expects these nodes to be down: crashed, failed, or never started.</summary>
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     /// <exception cref="ScenarioException">One of them runs.</exception>
     public void ExpectDown(string nodes)
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in Nodes(nodes))
         {
@@ -141,6 +162,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The node runs, or gave another reason.</exception>
     public void ExpectHalted(string node, string reason)
     {
+        using var turn = TakeTurn();
         ExpectDown(node);
         var found = _halted.GetValueOrDefault(node);
         if (found?.Contains(reason, StringComparison.Ordinal) != true)
@@ -156,6 +178,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectConverged()
     {
+        using var turn = TakeTurn();
         Settle();
         var running = Group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
         var leader = running.FirstOrDefault(n => n.View.State.Role == RaftRole.Leader)
@@ -170,6 +193,7 @@ public sealed partial class SimulatedCluster
             Require(node, "commit index", state.LastIndex, node.View.State.CommitIndex);
             Require(node, "durable index", state.LastIndex, node.View.State.DurableIndex);
             Require(node, "applied commands", Applied(leader), Applied(node));
+            if (!Codec.IsTyped && !HasTexts(node)) Require(node, "answer to an empty query", Answer(leader), Answer(node));
         }
     }
 
@@ -192,6 +216,7 @@ public sealed partial class SimulatedCluster
 
     private void Expect<T>(string nodes, string what, T expected, Func<SimulatedNode, T> actual)
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in Nodes(nodes))
         {
@@ -211,8 +236,22 @@ public sealed partial class SimulatedCluster
         if (!node.View.State.IsRunning) throw Failed($"{node} is expected to run", "it is down");
     }
 
+    /// <summary>The default state machine tells its commands itself. For any other, the simulation has noted them.</summary>
+    private string Applied(SimulatedNode node) => HasTexts(node) ? Answer(node) : $"'{Words(CommandsOf(node))}'";
+
+    private static bool HasTexts(SimulatedNode node) => node.View.Machine is ObservedStateMachine { Inner: TextMachine };
+
+    private IEnumerable<ReadOnlyMemory<byte>> CommandsOf(SimulatedNode node) =>
+        Group.Observer.Replay.CommandsUpTo((node.View.Machine as ObservedStateMachine)?.LastCommand ?? LogIndex.Zero);
+
+    private static string Words(IEnumerable<ReadOnlyMemory<byte>> commands) =>
+        string.Join(' ', commands.Select(command => Encoding.UTF8.GetString(command.Span)));
+
+    private static string Hex(IEnumerable<ReadOnlyMemory<byte>> commands) =>
+        string.Join(' ', commands.Select(command => Convert.ToHexString(command.Span)));
+
     /// <summary>Queries the node from within its process, independent of network faults.</summary>
-    private string Applied(SimulatedNode node)
+    private string Answer(SimulatedNode node)
     {
         ClientReply? answer = null;
         Client.AskLocally(
@@ -223,6 +262,7 @@ public sealed partial class SimulatedCluster
 
     private static string Draw(SimulatedNode node)
     {
+        if (node.View.IsPlayed) return $"{node} played by an actor";
         var (state, disk) = (node.View.State, node.View.Disk);
         var durable = $"disk: term {disk.Term}, vote {Show(disk.VotedFor)}, log {ScenarioLog.Draw(disk.Log)}";
         return state.IsRunning

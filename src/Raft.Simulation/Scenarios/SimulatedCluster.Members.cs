@@ -12,6 +12,7 @@ public sealed partial class SimulatedCluster
     /// <param name="change">The change.</param>
     public ScenarioChange ChangeMembers(string via, MembersChange change)
     {
+        using var turn = TakeTurn();
         if (Client.AwaitsOperator) throw new InvalidOperationException("Another request of an operator is in progress.");
         var answer = new ScenarioChange(this);
         Client.Operate(Node(via).SupervisorEndpoint, new ChangeMembers(change), reply => answer.Reply = reply);
@@ -26,6 +27,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n4 n5</c>.</param>
     public void Announce(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) node.NodeEndpoint.Actor.Tell(BootstrapTick.Instance, ActorRefs.NoSender);
         Settle();
     }
@@ -36,6 +38,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The node gets no vote.</exception>
     public void Add(string leader, string node)
     {
+        using var turn = TakeTurn();
         Announce(node);
         ChangeMembers(leader, MembersChange.Add(new NodeId(node))).ExpectDone();
         Announce(node);
@@ -49,6 +52,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The change does not end.</exception>
     public void FinishChange(string leader)
     {
+        using var turn = TakeTurn();
         for (var beat = 0; beat < MaxAttempts; beat++)
         {
             Heartbeat(leader);
@@ -67,6 +71,7 @@ public sealed partial class SimulatedCluster
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectMembers(string nodes, string voters, string learners = "")
     {
+        using var turn = TakeTurn();
         Settle();
         foreach (var node in Nodes(nodes))
         {

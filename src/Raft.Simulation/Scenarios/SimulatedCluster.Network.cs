@@ -9,6 +9,7 @@ public sealed partial class SimulatedCluster
     /// <param name="groups">The groups, such as <c>n1 n2 | n3 n4 n5</c>. Machines that are not named reach all others.</param>
     public void Partition(string groups)
     {
+        using var turn = TakeTurn();
         var parts = groups.Split('|').Select(Machines).ToArray();
         if (parts.Length < 2 || parts.Any(part => part.Length == 0))
             throw new ArgumentException($"'{groups}' does not name the sides of a partition. Use a text such as 'n1 n2 | n3'.");
@@ -21,6 +22,7 @@ public sealed partial class SimulatedCluster
     /// <param name="to">The receivers, such as <c>n2 n3</c>.</param>
     public void PartitionOneWay(string from, string to)
     {
+        using var turn = TakeTurn();
         _network.Cut(Machines(from), Machines(to));
         Settle();
     }
@@ -29,6 +31,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1</c>.</param>
     public void Isolate(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes))
         {
             var others = Group.Nodes.Where(other => other != node).ToArray();
@@ -45,6 +48,7 @@ public sealed partial class SimulatedCluster
     /// </summary>
     public void Heal()
     {
+        using var turn = TakeTurn();
         _network.Heal();
         Settle();
     }
@@ -55,7 +59,7 @@ public sealed partial class SimulatedCluster
     /// <param name="to">The receivers; null for all.</param>
     /// <param name="where">A condition on the message; null for all.</param>
     public void Drop<T>(string? from = null, string? to = null, Predicate<T>? where = null) =>
-        _network.Add(Filter(from, to, where), Verdict.Drop);
+        AddRule(Filter(from, to, where), Verdict.Drop);
 
     /// <summary>Holds matching messages from now on, until <see cref="Deliver"/> releases them.</summary>
     /// <typeparam name="T">The type of the messages; <c>object</c> for all.</typeparam>
@@ -63,7 +67,7 @@ public sealed partial class SimulatedCluster
     /// <param name="to">The receivers; null for all.</param>
     /// <param name="where">A condition on the message; null for all.</param>
     public void Hold<T>(string? from = null, string? to = null, Predicate<T>? where = null) =>
-        _network.Add(Filter(from, to, where), Verdict.Keep);
+        AddRule(Filter(from, to, where), Verdict.Keep);
 
     /// <summary>Delivers held messages, in the order in which they were sent.</summary>
     /// <typeparam name="T">The type of the messages; <c>object</c> for all.</typeparam>
@@ -82,6 +86,7 @@ public sealed partial class SimulatedCluster
         bool keep = false,
         bool reversed = false)
     {
+        using var turn = TakeTurn();
         if (_network.Deliver(Filter(from, to, where), times, keep, reversed) == 0)
             throw Failed(
                 $"a {typeof(T).Name} from {from ?? "any machine"} to {to ?? "any machine"} is expected to be held",
@@ -93,18 +98,34 @@ public sealed partial class SimulatedCluster
     /// <typeparam name="T">The type of the messages; <c>object</c> for all.</typeparam>
     /// <param name="from">The senders; null for all.</param>
     /// <param name="to">The receivers; null for all.</param>
-    public IReadOnlyList<T> Held<T>(string? from = null, string? to = null) =>
-        [.. _network.Held.Where(Filter<T>(from, to, where: null)).Select(p => (T)p.Message)];
+    public IReadOnlyList<T> Held<T>(string? from = null, string? to = null)
+    {
+        using var turn = TakeTurn();
+        return [.. _network.Held.Where(Filter<T>(from, to, where: null)).Select(p => (T)p.Message)];
+    }
 
     /// <summary>Returns the messages sent since the start, or since <see cref="ForgetSent"/>, delivered or not.</summary>
     /// <typeparam name="T">The type of the messages; <c>object</c> for all.</typeparam>
     /// <param name="from">The senders; null for all.</param>
     /// <param name="to">The receivers; null for all.</param>
-    public IReadOnlyList<T> Sent<T>(string? from = null, string? to = null) =>
-        _network.Sent<T>(Filter<T>(from, to, where: null));
+    public IReadOnlyList<T> Sent<T>(string? from = null, string? to = null)
+    {
+        using var turn = TakeTurn();
+        return _network.Sent<T>(Filter<T>(from, to, where: null));
+    }
 
     /// <summary>Forgets the messages that <see cref="Sent"/> returns.</summary>
-    public void ForgetSent() => _network.ForgetSent();
+    public void ForgetSent()
+    {
+        using var turn = TakeTurn();
+        _network.ForgetSent();
+    }
+
+    private void AddRule(Func<Packet, bool> filter, Verdict verdict)
+    {
+        using var turn = TakeTurn();
+        _network.Add(filter, verdict);
+    }
 
     private Func<Packet, bool> Filter<T>(string? from, string? to, Predicate<T>? where)
     {

@@ -6,12 +6,13 @@ namespace Raft.Simulation.Scenarios;
 public sealed partial class SimulatedCluster
 {
     /// <summary>Starts nodes with what is on their disks.</summary>
-    /// <param name="nodes">The nodes; null for all.</param>
+    /// <param name="nodes">The nodes; null for all that no actor plays.</param>
     /// <returns>The cluster.</returns>
     public SimulatedCluster Start(string? nodes = null)
     {
-        foreach (var node in nodes is null ? Group.Nodes : Nodes(nodes)) node.Host.Start("start");
-        foreach (var client in _hasStarted ? [] : Group.Clients) client.Start();
+        using var turn = TakeTurn();
+        foreach (var node in nodes is null ? Group.Nodes.Where(n => !n.View.IsPlayed) : Nodes(nodes)) Start(node, "start");
+        foreach (var client in Group.Clients.Where(client => !_hasStarted && client.Divert is null)) client.Start();
         _hasStarted = true;
         Settle();
         return this;
@@ -25,6 +26,7 @@ public sealed partial class SimulatedCluster
     /// <param name="unfinished">What happens to a write in progress; see <see cref="HoldDisk"/>.</param>
     public void Crash(string nodes, UnfinishedWrite unfinished = UnfinishedWrite.Lost)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes)) Crash(node, unfinished);
         Settle();
     }
@@ -34,6 +36,7 @@ public sealed partial class SimulatedCluster
     /// <param name="messages">The number of messages, at least 1. Supervisor, node and state machine count together.</param>
     public void CrashAfter(string node, int messages)
     {
+        using var turn = TakeTurn();
         var victim = Node(node);
         victim.Process?.DieAfter(messages, () => Crash(victim, UnfinishedWrite.Lost));
     }
@@ -42,6 +45,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Stop(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes))
         {
             if (node.Process is { } process) Group.System.Stop(process.Root);
@@ -55,8 +59,9 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Restart(string nodes)
     {
+        using var turn = TakeTurn();
         Crash(nodes);
-        foreach (var node in Nodes(nodes)) node.Host.Start("restart");
+        foreach (var node in Nodes(nodes)) Start(node, "restart");
         Settle();
     }
 
@@ -64,6 +69,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Pause(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes).Where(n => n.Process is not null)) Group.Loop.Pause(node.Process!);
         Settle();
     }
@@ -72,8 +78,15 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Resume(string nodes)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes).Where(n => n.Process is not null)) Group.Loop.Resume(node.Process!);
         Settle();
+    }
+
+    private static void Start(SimulatedNode node, string why)
+    {
+        if (node.View.IsPlayed) throw new InvalidOperationException($"An actor plays {node}, so the real node can't start.");
+        node.Host.Start(why);
     }
 
     private static void Crash(SimulatedNode node, UnfinishedWrite unfinished)

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Raft.Actors.Nodes;
-using Raft.Actors.Protocol;
-using Raft.Actors.State;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Elections;
 using Raft.Simulation.Clusters;
@@ -20,9 +18,9 @@ namespace Raft.Simulation.Scenarios;
 /// machines are separated by spaces: <c>"n1 n2"</c>. Besides nodes there are real clients, <c>c1</c>, <c>c2</c> …, and
 /// <c>client</c>, which sends the scenario's requests directly to a node. Logs are written as the paper draws them: <c>1 1 4</c>
 /// has entries of these terms, <c>1 1:a 4:b</c> also names commands. </para> <para> All checks of a simulated run are active:
-/// whatever a scenario expects, a violated property ends it with a <see cref="ViolationException"/>. Only the check that forbids
-/// early campaigns is off, because scenarios fire election timers. A scenario is used by one thread and depends only on its
-/// verbs, its options and its seed. </para>
+/// whatever a scenario expects, a violated property ends it with a <see cref="ViolationException"/>. Only the checks of when a
+/// node campaigns are off, because scenarios fire election timers. A scenario depends only on its verbs, its options and its
+/// seed. It may change its thread between two verbs, as an <c>async</c> test does. </para>
 /// </summary>
 /// <example>
 /// Raft §5.3: a minority commits nothing, and its entries are replaced.
@@ -47,45 +45,42 @@ public sealed partial class SimulatedCluster : IDisposable
 
     private const int MaxAttempts = 10;
 
-    /// <summary>
-    /// Without timers, nodes can't tell how long ago they heard from a leader, so these features are off, as in the paper.
-    /// </summary>
-    private const string TimeStandsStill = """
-        raft.election-timeout-min = 12h
-        raft.election-timeout-max = 24h
-        raft.pre-vote = off
-        raft.check-quorum = off
-        """;
-
     private readonly ScenarioNetwork _network;
     private readonly TraceRecorder _recorder = new();
     private readonly Listener _halts;
     private readonly Dictionary<string, string> _halted = [];
+    private readonly ElectionTimers _electionTimers;
+    private readonly Lock _turn = new();
     private bool _hasStarted;
+    private bool _isDisposed;
 
     /// <param name="nodes">The number of nodes.</param>
     /// <param name="seed">Determines the order of actors that could run at the same moment.</param>
     /// <param name="options">The options of the cluster; null for the defaults.</param>
-    /// <exception cref="ArgumentException">The number of nodes is out of range, or a setting is invalid.</exception>
+    /// <exception cref="ArgumentException">The number of nodes is out of range.</exception>
+    /// <exception cref="Raft.Actors.Configuration.RaftConfigurationException">A setting is unknown or invalid.</exception>
     public SimulatedCluster(int nodes = 3, long seed = 1, ScenarioOptions? options = null)
     {
         options ??= new ScenarioOptions();
         if (nodes < 1 || options.Outsiders < 0 || nodes + options.Outsiders > SimulatedWorld.MaxNodes)
             throw new ArgumentException($"A cluster of {nodes} nodes can't be simulated. Use 1 to {SimulatedWorld.MaxNodes}.");
-        var timers = options.HasElectionTimers ? "" : TimeStandsStill;
+        SimulatedSettings.RefuseUnknownKeys(options.Settings, nodes + options.Outsiders);
+        bool Applies(Check check) =>
+            check is not CampaignsNotEarly && (options.HasElectionTimers || check is not CampaignsInTime);
         var world = new SimulatedWorld(seed, new WorldOptions(
-            [SimulatedSettings.Of(nodes, $"{timers}\n{options.Settings}", options.Outsiders)],
+            [SimulatedSettings.Of(nodes, options.Settings, options.Outsiders)],
             options.Clients,
             () => new ScenarioWorkload(options.StateMachine),
             ThinkTime: TimeSpan.FromTicks(1),
             MaxOperations: 0,
             new Latency(options.Latency, options.Latency),
             _recorder,
-            [.. StandardChecks.Create().Where(check => check is not CampaignsNotEarly)],
+            [.. StandardChecks.Create().Where(Applies)],
             HasOldJournals: options.HasOldJournals));
         Group = world.Groups[0];
         foreach (var node in Group.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
         world.IsLoaded = false;
+        _electionTimers = new ElectionTimers(world.Loop) { AreHeld = !options.HasElectionTimers };
         Client = new ScenarioClient(Group);
         _network = new ScenarioNetwork(Group.Network);
         _halts = new Listener(Group.System, "halts", message =>
@@ -105,6 +100,9 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <summary>Ends the simulation. The cluster can't be used any more.</summary>
     public void Dispose()
     {
+        if (_isDisposed) return;
+        using var turn = TakeTurn();
+        _isDisposed = true;
         Group.System.EventStream.Unsubscribe(_halts);
         Group.World.Dispose();
     }
@@ -113,6 +111,7 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <param name="time">The duration.</param>
     public void Run(TimeSpan time)
     {
+        using var turn = TakeTurn();
         Group.World.RunUntil(Group.Loop.Now + time);
         Settle();
     }
@@ -124,31 +123,9 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">The cluster does not settle.</exception>
     public void Settle()
     {
+        using var turn = TakeTurn();
         if (!Group.World.RunUntil(Group.Loop.Now + SettleTimeout, IsAtRest))
             throw Failed("the cluster is expected to settle", $"it has not within {SettleTimeout.TotalSeconds} s");
-    }
-
-    /// <summary>
-    /// Fires the election timers of these nodes, all at once (Raft §5.2). A node that is named twice gets two timeouts in its
-    /// mailbox.
-    /// </summary>
-    /// <param name="nodes">The nodes, such as <c>n1</c>.</param>
-    public void Campaign(string nodes) => TellNodes(nodes, ElectionTimeout.Instance);
-
-    /// <summary>
-    /// Fires the election timer of the node until it leads. It may lose elections at first, because others may know a newer term.
-    /// </summary>
-    /// <param name="node">The node, such as <c>n1</c>.</param>
-    /// <exception cref="ScenarioException">The node is not elected.</exception>
-    public void Elect(string node)
-    {
-        for (var attempt = 0; attempt < MaxAttempts; attempt++)
-        {
-            Campaign(node);
-            if (StateOf(node).Role == RaftRole.Leader) return;
-        }
-
-        throw Failed($"{node} is expected to be elected", $"it lost {MaxAttempts} elections");
     }
 
     /// <summary>Fires the heartbeat timers of these nodes. A node that does not lead ignores it.</summary>
@@ -159,35 +136,37 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void TakeSnapshot(string nodes) => TellNodes(nodes, Raft.Actors.Protocol.TakeSnapshot.Instance);
 
-    /// <summary>Waits until one of these nodes leads, for scenarios with election timers.</summary>
-    /// <param name="within">The maximum time to wait.</param>
-    /// <param name="among">The nodes; null for all.</param>
-    /// <returns>The name of the leader.</returns>
-    /// <exception cref="ScenarioException">None of them leads by then.</exception>
-    public string AwaitLeader(TimeSpan within, string? among = null)
-    {
-        var nodes = among is null ? Group.Nodes : Nodes(among);
-        SimulatedNode? Leader() => nodes.FirstOrDefault(n => n.View.State is { IsRunning: true, Role: RaftRole.Leader });
-        if (!Group.World.RunUntil(Group.Loop.Now + within, () => Leader() is not null))
-            throw Failed($"one of {string.Join(", ", nodes)} is expected to lead within {within.TotalSeconds} s", "none does");
-        var name = Leader()!.Name;
-        Settle();
-        return name;
-    }
-
     /// <summary>Returns the trace so far, for the space-time diagram.</summary>
     /// <param name="title">The title of the diagram.</param>
-    public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", Group, Group.Observer.Violation);
+    public Trace ToTrace(string title)
+    {
+        using var turn = TakeTurn();
+        return _recorder.ToTrace(title, command: "", Group, Group.Observer.Violation);
+    }
 
     internal SimulatedGroup Group { get; }
 
     internal ScenarioClient Client { get; }
 
+    internal MachineCodec Codec => Group.Observer.Replay.Codec;
+
     /// <summary>Why a node last halted; null if it never did.</summary>
     internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
 
+    /// <summary>Gives the cluster to this thread until the end of a verb.</summary>
+    private Turn TakeTurn()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (!_turn.TryEnter())
+            throw new InvalidOperationException(
+                "Another thread is in a verb of this scenario. Use one verb at a time, and give each test a cluster of its own.");
+        Group.Loop.MoveToThisThread();
+        return new Turn(_turn);
+    }
+
     private void TellNodes(string nodes, object message)
     {
+        using var turn = TakeTurn();
         foreach (var node in Nodes(nodes))
         {
             if (!node.View.State.IsRunning) throw Failed($"{node} is expected to run", "it is down");
@@ -223,4 +202,9 @@ public sealed partial class SimulatedCluster : IDisposable
     private static string[] Names(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private NodeState StateOf(string node) => Node(node).View.State;
+
+    private readonly struct Turn(Lock held) : IDisposable
+    {
+        public void Dispose() => held.Exit();
+    }
 }

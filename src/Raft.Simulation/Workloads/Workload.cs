@@ -93,8 +93,25 @@ public sealed record Request(RequestType Kind, ReadOnlyMemory<byte> Payload, str
     /// <summary>The idempotency key of a command; null for a command in the session of the client.</summary>
     public IdempotencyKey? Key { get; init; }
 
+    /// <summary>The command or query from which the simulation writes <see cref="Payload"/>; null if that is given.</summary>
+    internal object? Value { get; private init; }
+
     /// <summary>The number of the group that gets the request; null for that of the workload which made it.</summary>
     internal int? Group { get; init; }
+
+    /// <summary>Creates a command that the codec of the state machine writes. It is also the <see cref="Tag"/>.</summary>
+    /// <param name="command">The command. A string is its raw text, and an array of bytes its bytes.</param>
+    public static Request Command(object command) => Of(RequestType.Command, command);
+
+    /// <summary>Creates a linearizable query in the same way. For another read, change its <see cref="Kind"/>.</summary>
+    /// <param name="query">The query. A string is its raw text, and an array of bytes its bytes.</param>
+    public static Request Query(object query) => Of(RequestType.Query, query);
+
+    private static Request Of(RequestType kind, object value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return new(kind, default, value is byte[] bytes ? Convert.ToHexString(bytes) : $"{value}", value) { Value = value };
+    }
 }
 
 /// <summary>The outcome of a request.</summary>
@@ -151,6 +168,15 @@ public sealed class Operation(int client, Request request, long invoked, TimeSpa
 
     /// <summary>Whether the workload's own code, such as a handler that awaits, may have kept it waiting.</summary>
     internal bool MayHaveWaited { get; set; }
+
+    internal MachineCodec? Codec { get; set; }
+
+    /// <summary>Reads <see cref="Result"/> with the codec of a typed state machine.</summary>
+    /// <typeparam name="T">The type of the state machine's results, or of its answers for a query.</typeparam>
+    /// <exception cref="InvalidOperationException">The request was not done.</exception>
+    public T ResultAs<T>() => Outcome == OperationOutcome.Done
+        ? Codec!.ReadResult<T>(Result)
+        : throw new InvalidOperationException($"{this} has no result. Look at its Outcome first.");
 
     /// <inheritdoc/>
     public override string ToString() => $"c{Client + 1}: {Request.Text} ({Outcome})";

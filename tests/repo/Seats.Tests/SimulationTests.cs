@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Raft.Actors.StateMachines;
 using Raft.Simulation;
 using Raft.Simulation.Faults;
@@ -44,10 +43,10 @@ public sealed class SimulationTests
 
         public override Request NextRequest(int client, Random random) => random.Next(10) switch
         {
-            0 => Command(new OpenShow("hamlet", Seats)),
-            1 => Command(new CancelBooking("hamlet", random.Next(1, 60))),
-            2 => new(RequestType.Command, """{"$type":"unknown"}"""u8.ToArray(), "garbage"),
-            _ => Command(new BookSeats("hamlet", $"c{client}", [random.Next(1, Seats + 1), random.Next(1, Seats + 2)])),
+            0 => Request.Command(new OpenShow("hamlet", Seats)),
+            1 => Request.Command(new CancelBooking("hamlet", random.Next(1, 60))),
+            _ => Request.Command(
+                new BookSeats("hamlet", $"c{client}", [random.Next(1, Seats + 1), random.Next(1, Seats + 2)])),
         };
 
         public override string? Examine(IStateMachine machine) => ((SeatPlan)machine).Shows
@@ -60,9 +59,8 @@ public sealed class SimulationTests
         /// <summary>A second customer gets a seat only if a cancellation may have come between.</summary>
         public override long Verify(IReadOnlyList<Operation> history)
         {
-            Assert.DoesNotContain(history, o => o.Outcome == OperationOutcome.Done && o.Request.Tag is null);
             var results = history.Where(o => o.Outcome == OperationOutcome.Done).OrderBy(o => o.Index)
-                .Select(o => (o.Index, Result: JsonSerializer.Deserialize(o.Result.Span, SeatJson.Default.SeatResult)));
+                .Select(o => (o.Index, Result: o.ResultAs<SeatResult>()));
             var cancelled = history.Where(o => o.Outcome != OperationOutcome.NotDone)
                 .Select(o => o.Request.Tag).OfType<CancelBooking>().Select(c => c.Booking).ToHashSet();
             var holders = new Dictionary<int, Booking>();
@@ -81,11 +79,5 @@ public sealed class SimulationTests
 
             return booked;
         }
-
-        private static Request Command(SeatCommand command) => new(
-            RequestType.Command,
-            JsonSerializer.SerializeToUtf8Bytes(command, SeatJson.Default.SeatCommand),
-            $"{command}",
-            command);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class ElectedByDurableVotes() : Check("elected by durable votes"
     {
         for (; voter is not null; voter = voter.Former)
         {
-            if (VoteOf(voter, term) == candidate) return true;
+            if (voter.IsPlayed || VoteOf(voter, term) == candidate) return true;
         }
 
         return false;

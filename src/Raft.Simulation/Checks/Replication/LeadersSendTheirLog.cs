@@ -57,7 +57,7 @@ internal sealed class LeadersSendTheirLog() : Check("leaders send their log", "R
     private void CompareTarget(ClusterView cluster, NodeView leader, NodeId target, Term term)
     {
         var disk = cluster[target].Disk;
-        if (disk.Term > term || cluster[target].HasLostData) return;
+        if (disk.Term > term || cluster[target].HasLostData || cluster[target].IsPlayed) return;
         Examine();
         if (disk.Log.TermAt(leader.Log.LastIndex) != leader.Log.LastTerm)
             throw Violated(

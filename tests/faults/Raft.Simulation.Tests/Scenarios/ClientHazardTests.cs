@@ -18,7 +18,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_command_that_is_sent_again_through_a_new_leader_is_applied_once_and_gets_its_first_answer(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Drop<ClientReplies>(to: "c1");
@@ -39,7 +39,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_command_that_is_sent_again_after_a_restart_of_all_nodes_is_applied_once(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Drop<ClientReplies>(to: "c1");
@@ -60,7 +60,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_command_whose_message_comes_twice_is_applied_once(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Hold<Propose>(from: "c1");
@@ -78,7 +78,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_session_that_made_room_for_others_is_forgotten_alike_and_its_client_goes_on_under_another(long seed)
     {
-        using var cluster = new SimulatedCluster(
+        using var cluster = Paper.Cluster(
             3, seed, new ScenarioOptions { Clients = 3, Settings = "raft.max-sessions = 2" }).Start();
         cluster.Elect("n1");
         foreach (var client in new[] { "c1", "c2", "c3" }) cluster.Propose(client, client).ExpectDone();
@@ -100,7 +100,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_command_that_found_no_leader_is_not_done(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         var write = cluster.Propose("c1", "x");
         cluster.Run(RequestTimeout);
         write.ExpectUnavailable();
@@ -114,7 +114,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_read_is_sent_again_to_the_new_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Isolate("n1");
@@ -133,7 +133,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_client_hears_of_a_new_leader_without_waiting_for_a_timer(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Isolate("n1");
@@ -150,7 +150,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_client_does_not_get_the_reply_to_anothers_command_at_the_same_index(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Isolate("n1");
         var lost = cluster.ProposeAll("n1", "a1", "a2");
@@ -174,7 +174,7 @@ public sealed class ClientHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_follower_takes_no_command_and_says_that_nothing_was_done(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n2", "x").ExpectReply<NotLeader>();
         cluster.Propose("c2", "y").ExpectDone("3:y");

@@ -12,7 +12,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Nothing_that_was_acknowledged_is_lost_when_all_nodes_crash_at_once(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Propose("n1", "b").ExpectDone();
@@ -33,7 +33,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void What_was_on_no_disk_is_gone_when_all_nodes_crash_at_once(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.HoldDisk("n1 n2 n3");
         var write = cluster.Propose("n1", "x");
@@ -51,7 +51,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_leader_that_crashes_before_it_acknowledged_leaves_its_committed_entry(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Drop<ClientReplies>();
         var write = cluster.Propose("n1", "x");
@@ -69,7 +69,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void An_entry_on_a_crashed_leaders_disk_alone_is_replaced(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Isolate("n1");
         cluster.HoldDisk("n1");
@@ -94,7 +94,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void An_entry_on_a_crashed_leaders_disk_alone_is_committed_when_it_leads_again(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Isolate("n1");
         cluster.HoldDisk("n1");
@@ -115,7 +115,7 @@ public sealed class CrashTests
         var outcomes = new HashSet<(OperationOutcome, bool)>();
         for (var step = 1; step <= 20; step++)
         {
-            using var cluster = new SimulatedCluster(3, seed: step).Start();
+            using var cluster = Paper.Cluster(3, seed: step).Start();
             cluster.Elect("n1");
             cluster.CrashAfter("n1", step);
             var write = cluster.Propose("n1", "x");
@@ -140,7 +140,7 @@ public sealed class CrashTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_leader_that_is_stopped_answers_the_clients_that_wait(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Isolate("n1");
         var (write, read) = (cluster.Propose("n1", "x"), cluster.Read("n1"));
@@ -162,7 +162,7 @@ public sealed class CrashTests
     [InlineData("n4 n5", "n2")]
     public void Any_two_of_five_nodes_may_crash(string crashed, string next)
     {
-        using var cluster = new SimulatedCluster(5).Start();
+        using var cluster = Paper.Cluster(5).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Crash(crashed);

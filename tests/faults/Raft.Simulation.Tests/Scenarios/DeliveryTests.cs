@@ -14,7 +14,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Duplicates_change_nothing(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Hold<RaftRpc>();
         cluster.Campaign("n1");
         DeliverAll(cluster, times: 3, reversed: false);
@@ -34,7 +34,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Appends_in_the_opposite_order_do_their_work(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed, OneEntryInAMessage).Start();
+        using var cluster = Paper.Cluster(3, seed, OneEntryInAMessage).Start();
         cluster.Elect("n1");
         cluster.Hold<AppendEntries>(to: "n2");
         foreach (var command in new[] { "a", "b", "c" }) cluster.Propose("n1", command).ExpectDone();
@@ -52,7 +52,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Acknowledgements_in_the_opposite_order_take_nothing_back(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Elect("n1");
         cluster.Crash("n4 n5");
         cluster.Hold<AppendAccepted>(to: "n1");
@@ -69,7 +69,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_rejection_that_comes_late_is_ignored(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed);
+        using var cluster = Paper.Cluster(3, seed);
         cluster.Given("n1", "1 1 1");
         cluster.Given("n2", "1 1 1");
         cluster.Given("n3", "1");
@@ -92,7 +92,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_delayed_vote_request_deposes_no_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Hold<RequestVote>(from: "n3");
         cluster.Campaign("n3");
         cluster.Heal();
@@ -109,7 +109,7 @@ public sealed class DeliveryTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Appends_of_a_deposed_leader_change_nothing(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Hold<AppendEntries>(from: "n1");
         cluster.Propose("n1", "late");

@@ -12,7 +12,7 @@ public sealed class DiskHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_single_node_answers_when_its_disk_did(long seed)
     {
-        using var cluster = new SimulatedCluster(1, seed).Start();
+        using var cluster = Paper.Cluster(1, seed).Start();
         cluster.HoldDisk("n1");
         cluster.Campaign("n1");
         cluster.ExpectRole("n1", RaftRole.Candidate);
@@ -101,7 +101,7 @@ public sealed class DiskHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_write_that_failed_falsely_is_in_the_log_after_the_restart(long seed)
     {
-        using var cluster = new SimulatedCluster(1, seed).Start();
+        using var cluster = Paper.Cluster(1, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.FailWritesFalsely("n1");
@@ -122,7 +122,7 @@ public sealed class DiskHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_leader_whose_write_failed_falsely_comes_back_with_what_the_others_have(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Isolate("n1");
         cluster.FailWritesFalsely("n1");
@@ -145,7 +145,7 @@ public sealed class DiskHazardTests
     [InlineData("rejected")]
     public void A_follower_whose_write_failed_acknowledges_nothing_and_comes_back(string trouble)
     {
-        using var cluster = new SimulatedCluster(3).Start();
+        using var cluster = Paper.Cluster(3).Start();
         cluster.Elect("n1");
         cluster.Crash("n3");
         if (trouble == "failed") cluster.FailWrites("n2");
@@ -168,7 +168,7 @@ public sealed class DiskHazardTests
     [InlineData(0)]
     public void A_node_halts_on_a_damaged_journal_and_comes_back_on_its_backup(int damagedEvent)
     {
-        using var cluster = new SimulatedCluster(3).Start();
+        using var cluster = Paper.Cluster(3).Start();
         cluster.Elect("n1");
         cluster.Crash("n3");
         cluster.DamageJournal("n3", damagedEvent);

@@ -12,7 +12,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_vote_is_sent_when_it_is_on_disk(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Crash("n3");
         cluster.HoldDisk("n2");
         cluster.Campaign("n1");
@@ -27,7 +27,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_vote_that_was_lost_with_its_write_elects_no_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Isolate("n3");
         cluster.HoldDisk("n2");
         cluster.Campaign("n1");
@@ -48,7 +48,7 @@ public sealed class ElectionHazardTests
     [InlineData("rejected write")]
     public void A_vote_is_remembered_after(string trouble)
     {
-        using var cluster = new SimulatedCluster(3).Start();
+        using var cluster = Paper.Cluster(3).Start();
         cluster.Isolate("n3");
         cluster.Elect("n1");
         if (trouble == "crash") cluster.Crash("n2");
@@ -75,7 +75,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_vote_whose_write_was_said_to_have_failed_is_remembered(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Isolate("n3");
         cluster.FailWritesFalsely("n2");
         cluster.Campaign("n1");
@@ -97,7 +97,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_vote_that_is_delivered_three_times_counts_once(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Hold<VoteGranted>(to: "n1");
         cluster.Campaign("n1");
         cluster.Deliver<VoteGranted>(from: "n2", times: 3);
@@ -111,7 +111,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Votes_of_an_old_term_elect_no_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Hold<VoteGranted>(to: "n1");
         cluster.Campaign("n1");
         cluster.Drop<RequestVote>();
@@ -126,7 +126,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Votes_that_arrive_after_a_newer_leader_elect_no_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Hold<VoteGranted>(to: "n1");
         cluster.Campaign("n1");
         cluster.Elect("n2");
@@ -142,7 +142,7 @@ public sealed class ElectionHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Two_election_timeouts_in_the_mailbox_are_one_election_and_one_own_vote(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Partition("n1 n2 | n3 n4 n5");
         cluster.Campaign("n1 n1");
         cluster.ExpectRole("n1", RaftRole.Candidate);
@@ -179,7 +179,7 @@ public sealed class ElectionHazardTests
     [InlineData("1", "1 1", false)]
     public void With_equal_last_terms_the_longer_log_wins(string candidates, string voters, bool isElected)
     {
-        using var cluster = new SimulatedCluster(3);
+        using var cluster = Paper.Cluster(3);
         cluster.Given("n1", candidates);
         cluster.Given("n2", voters);
         cluster.Start("n1 n2");
@@ -232,7 +232,7 @@ public sealed class ElectionHazardTests
 
     private static SimulatedCluster Hazard6(long seed)
     {
-        var cluster = new SimulatedCluster(3, seed);
+        var cluster = Paper.Cluster(3, seed);
         cluster.Given("n1", "1 2");
         cluster.Given("n2", "1 1 1", term: 2);
         return cluster.Start("n1 n2");

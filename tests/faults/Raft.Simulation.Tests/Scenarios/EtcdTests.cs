@@ -14,7 +14,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_campaign_takes_one_round_of_votes_and_commits_an_entry_of_its_term(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Campaign("n1");
         cluster.ExpectLeader("n1");
         cluster.ExpectFollowers("n2 n3", "n1");
@@ -35,7 +35,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_single_node_elects_itself_and_commits(long seed)
     {
-        using var cluster = new SimulatedCluster(1, seed);
+        using var cluster = Paper.Cluster(1, seed);
         cluster.Given("n1", "1 1 1");
         cluster.Start();
         cluster.Campaign("n1");
@@ -54,7 +54,7 @@ public sealed class EtcdTests
     public void Replication_to_a_silent_follower_pauses_at_the_in_flight_limit(long seed)
     {
         var limit = "raft.max-inflight-appends = 3";
-        using var cluster = new SimulatedCluster(3, seed, new ScenarioOptions { Settings = limit }).Start();
+        using var cluster = Paper.Cluster(3, seed, new ScenarioOptions { Settings = limit }).Start();
         cluster.Elect("n1");
         cluster.ForgetSent();
         cluster.Drop<AppendEntries>(to: "n3");
@@ -76,7 +76,7 @@ public sealed class EtcdTests
     public void An_acknowledgement_lets_replication_go_on(long seed)
     {
         var limits = "raft.max-inflight-appends = 3\nraft.max-append-entries = 1";
-        using var cluster = new SimulatedCluster(3, seed, new ScenarioOptions { Settings = limits }).Start();
+        using var cluster = Paper.Cluster(3, seed, new ScenarioOptions { Settings = limits }).Start();
         cluster.Elect("n1");
         cluster.Hold<AppendEntries>(to: "n3");
         foreach (var command in new[] { "a", "b", "c", "d", "e" }) cluster.Propose("n1", command).ExpectDone();
@@ -95,7 +95,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_heartbeat_ends_the_probing_of_a_follower_that_has_everything(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Drop<AppendAccepted>(from: "n3");
         cluster.Elect("n1");
         cluster.ExpectLog("n3", "1");
@@ -119,7 +119,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_follower_whose_acknowledgements_are_lost_learns_the_commit_index_by_one_heartbeat(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.PartitionOneWay(from: "n3", to: "n1");
         cluster.Propose("n1", "a").ExpectDone();
@@ -140,7 +140,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void An_entry_is_committed_by_any_majority_of_disks(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.HoldDisk("n1 n2 n3");
         var (a, b) = (cluster.Propose("n1", "a"), cluster.Propose("n1", "b"));
@@ -171,7 +171,7 @@ public sealed class EtcdTests
     [ClassData(typeof(ScheduleSeeds))]
     public void The_end_of_a_replaced_entrys_write_is_not_the_end_of_its_successors(long seed)
     {
-        using var cluster = new SimulatedCluster(7, seed).Start();
+        using var cluster = Paper.Cluster(7, seed).Start();
         cluster.Elect("n2");
         cluster.HoldDisk("n1");
         cluster.Drop<RequestVote>(to: "n1 n2");

@@ -64,7 +64,7 @@ public sealed class Figure7Tests
 
     private static SimulatedCluster Figure7(long seed, string d)
     {
-        var cluster = new SimulatedCluster(7, seed);
+        var cluster = Paper.Cluster(7, seed);
         cluster.Given("n1", LeadersLog, term: 7);
         cluster.Given("n2", "1 1 1 4 4 5 5 6 6");
         cluster.Given("n3", "1 1 1 4");

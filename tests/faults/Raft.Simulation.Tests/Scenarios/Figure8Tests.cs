@@ -64,7 +64,7 @@ public sealed class Figure8Tests
 
     private static SimulatedCluster UntilC(long seed)
     {
-        var cluster = new SimulatedCluster(5, seed, OneEntryInAMessage).Start();
+        var cluster = Paper.Cluster(5, seed, OneEntryInAMessage).Start();
         cluster.Elect("n3");
 
         // (a) S1 leads term 2 and replicates the entry at index 2 to S2 alone.

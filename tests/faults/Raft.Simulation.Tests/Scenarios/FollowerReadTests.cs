@@ -12,7 +12,7 @@ public sealed class FollowerReadTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_follower_answers_when_it_has_applied_what_the_leader_had_committed(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.ReadStale("n2").ExpectDone("");
@@ -30,7 +30,7 @@ public sealed class FollowerReadTests
     [ClassData(typeof(ScheduleSeeds))]
     public void After_a_restart_a_follower_ignores_the_answer_to_a_read_of_its_former_life(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Hold<ReadIndexGranted>(to: "n2");
         cluster.ReadByFollower("n2").ExpectUnderWay();
@@ -51,7 +51,7 @@ public sealed class FollowerReadTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_follower_of_a_deposed_leader_answers_nothing_old(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Partition("n1 n2 | n3 n4 n5");

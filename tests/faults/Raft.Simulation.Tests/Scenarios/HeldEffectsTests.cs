@@ -70,7 +70,7 @@ public sealed class HeldEffectsTests
     private SimulatedCluster Start(long seed)
     {
         var options = new ScenarioOptions { StateMachine = () => new Emitting(), Settings = "raft.heartbeat-interval = 50ms" };
-        var cluster = new SimulatedCluster(3, seed, options).Start();
+        var cluster = Paper.Cluster(3, seed, options).Start();
         cluster.TellSupervisors("n1 n2 n3", new DeliverEffects((effect, _) =>
         {
             _begun.Add(Encoding.UTF8.GetString(effect.Payload.Span));

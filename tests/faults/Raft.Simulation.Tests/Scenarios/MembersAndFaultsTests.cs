@@ -92,7 +92,7 @@ public sealed class MembersAndFaultsTests
     [Fact]
     public void A_removed_leader_hands_over_although_a_readmission_follows_its_removal()
     {
-        using var cluster = new SimulatedCluster(5).Start();
+        using var cluster = Paper.Cluster(5).Start();
         cluster.Elect("n1");
         cluster.Heartbeat("n1");
         cluster.LoseDisk("n5");
@@ -116,7 +116,7 @@ public sealed class MembersAndFaultsTests
     [Fact]
     public void A_leader_that_removes_itself_appends_no_readmission_before_the_removal_is_committed()
     {
-        using var cluster = new SimulatedCluster(2, options: new ScenarioOptions { Outsiders = 1 }).Start();
+        using var cluster = Paper.Cluster(2, options: new ScenarioOptions { Outsiders = 1 }).Start();
         cluster.Elect("n1");
         cluster.Heartbeat("n1");
         cluster.Announce("n3");
@@ -148,7 +148,7 @@ public sealed class MembersAndFaultsTests
     public void A_new_node_that_installs_a_snapshot_from_before_it_was_added_can_restart()
     {
         var options = new ScenarioOptions { Outsiders = 1, Settings = KeepsNoEntries };
-        using var cluster = new SimulatedCluster(3, options: options).Start();
+        using var cluster = Paper.Cluster(3, options: options).Start();
         cluster.Elect("n1");
         cluster.Heartbeat("n1");
         cluster.Isolate("n3");
@@ -178,7 +178,7 @@ public sealed class MembersAndFaultsTests
     [Fact]
     public void A_blank_node_that_is_added_again_elects_no_leader_without_committed_entries()
     {
-        using var cluster = new SimulatedCluster(
+        using var cluster = Paper.Cluster(
             3, options: new ScenarioOptions { Outsiders = 1, HasOldJournals = true }).Start();
         cluster.Elect("n1");
         cluster.Heartbeat("n1");

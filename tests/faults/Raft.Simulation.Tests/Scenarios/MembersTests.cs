@@ -374,7 +374,7 @@ public sealed class MembersTests
 
     private static SimulatedCluster Led(long seed, int nodes = 3, int outsiders = 2, string settings = "")
     {
-        var cluster = new SimulatedCluster(
+        var cluster = Paper.Cluster(
             nodes, seed, new ScenarioOptions { Outsiders = outsiders, Settings = settings }).Start();
         cluster.Elect("n1");
         cluster.Heartbeat("n1");

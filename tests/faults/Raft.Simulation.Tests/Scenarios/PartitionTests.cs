@@ -15,7 +15,7 @@ public sealed class PartitionTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_minority_commits_nothing_while_the_majority_goes_on(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "before").ExpectDone();
         cluster.Partition("n1 n2 | n3 n4 n5");
@@ -113,7 +113,7 @@ public sealed class PartitionTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_paused_leader_that_wakes_up_and_has_heard_nothing_yet_commits_nothing(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Pause("n1");
         cluster.PartitionOneWay(from: "n2 n3", to: "n1");
@@ -140,7 +140,7 @@ public sealed class PartitionTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_paused_leader_that_wakes_up_commits_nothing_and_answers_no_read(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Pause("n1");

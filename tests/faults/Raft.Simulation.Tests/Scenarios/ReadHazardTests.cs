@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Simulation.Scenarios;
 using Xunit;
 
 namespace Raft.Simulation.Tests.Scenarios;
@@ -17,7 +16,7 @@ public sealed class ReadHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_new_leader_answers_no_read_before_it_committed_an_entry_of_its_term(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "x").ExpectDone();
         cluster.ExpectApplied("n2", "");
@@ -38,7 +37,7 @@ public sealed class ReadHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void An_isolated_leader_answers_no_linearizable_read(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Isolate("n1");
@@ -64,7 +63,7 @@ public sealed class ReadHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void Answers_to_an_earlier_round_confirm_no_later_read(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Hold<AppendAccepted>(to: "n1");
@@ -88,7 +87,7 @@ public sealed class ReadHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_read_is_answered_when_a_majority_confirmed_the_leader(long seed)
     {
-        using var cluster = new SimulatedCluster(5, seed).Start();
+        using var cluster = Paper.Cluster(5, seed).Start();
         cluster.Elect("n1");
         cluster.Propose("n1", "a").ExpectDone();
         cluster.Partition("n1 n2 | n3 n4 n5");

@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Simulation.Scenarios;
 using Xunit;
 
 namespace Raft.Simulation.Tests.Scenarios;
@@ -12,7 +11,7 @@ public sealed class ReplicationHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_delayed_append_removes_nothing_that_it_does_not_contradict(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Hold<AppendEntries>(to: "n2", where: append => append.Entries.Count > 0);
         cluster.Propose("n1", "a").ExpectDone();
@@ -31,7 +30,7 @@ public sealed class ReplicationHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_delayed_heartbeat_removes_nothing(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed).Start();
+        using var cluster = Paper.Cluster(3, seed).Start();
         cluster.Elect("n1");
         cluster.Hold<AppendEntries>(to: "n2", where: append => append.Entries.Count == 0);
         cluster.Heartbeat("n1");
@@ -49,7 +48,7 @@ public sealed class ReplicationHazardTests
     [ClassData(typeof(ScheduleSeeds))]
     public void A_follower_commits_no_further_than_the_message_verified(long seed)
     {
-        using var cluster = new SimulatedCluster(3, seed);
+        using var cluster = Paper.Cluster(3, seed);
         cluster.Given("n1", "1 1");
         cluster.Given("n2", "1 1");
         cluster.Given("n3", "1 1 1:lost 1:lost");
@@ -79,7 +78,7 @@ public sealed class ReplicationHazardTests
     [InlineData(6, "n1 n2 n3 | n4 n5 n6", "n6")]
     public void An_entry_is_committed_when_a_majority_of_the_voters_has_it(int nodes, string partition, string oneMore)
     {
-        using var cluster = new SimulatedCluster(nodes).Start();
+        using var cluster = Paper.Cluster(nodes).Start();
         cluster.Elect("n1");
         cluster.Partition(partition);
         var write = cluster.Propose("n1", "x");

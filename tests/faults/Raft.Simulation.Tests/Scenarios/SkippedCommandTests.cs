@@ -44,7 +44,8 @@ public sealed partial class SkippedCommandTests : IDisposable
         boom.ExpectUnavailable();
         _cluster.Propose("c2", "b");
         _cluster.Run(AFewRounds);
-        _cluster.ExpectApplied(All, "2");
+        _cluster.ExpectApplied(All, "a b");
+        foreach (var node in All.Split(' ')) _cluster.ReadStale(node).ExpectDone("2");
         Assert.All(All.Split(' ').Select(_machines.StatusOf), status =>
         {
             Assert.Equal([new LogIndex(4)], status.SkippedCommands);
@@ -61,7 +62,8 @@ public sealed partial class SkippedCommandTests : IDisposable
         _isFixed = true;
         Restart(All, "");
 
-        _cluster.ExpectApplied(All, "1");
+        _cluster.ExpectApplied(All, "a");
+        foreach (var node in All.Split(' ')) _cluster.ReadStale(node).ExpectDone("1");
         Assert.Equal([new LogIndex(4)], _machines.StatusOf("n2").SkippedCommands);
     }
 

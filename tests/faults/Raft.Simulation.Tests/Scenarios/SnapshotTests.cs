@@ -154,7 +154,7 @@ public sealed class SnapshotTests
     /// <summary>n1 leads; a, b and c are committed as entries 2 to 4.</summary>
     private static SimulatedCluster Written(long seed)
     {
-        var cluster = new SimulatedCluster(3, seed, KeepNone).Start();
+        var cluster = Paper.Cluster(3, seed, KeepNone).Start();
         cluster.Elect("n1");
         foreach (var command in new[] { "a", "b", "c" }) cluster.Propose("n1", command).ExpectDone();
         cluster.Heartbeat("n1");
@@ -164,7 +164,7 @@ public sealed class SnapshotTests
     /// <summary>As before, but n3 was cut off from the start, and n1 has dropped its log.</summary>
     private static SimulatedCluster WithLaggard(long seed)
     {
-        var cluster = new SimulatedCluster(3, seed, KeepNone).Start();
+        var cluster = Paper.Cluster(3, seed, KeepNone).Start();
         cluster.Isolate("n3");
         cluster.Elect("n1");
         foreach (var command in new[] { "a", "b", "c" }) cluster.Propose("n1", command).ExpectDone();
