@@ -12,7 +12,7 @@ namespace Raft.Actors.Groups;
 /// <param name="timeout">How long a busy node may take to answer.</param>
 internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan interval, TimeSpan timeout)
 {
-    /// <summary>Runs the work each time the node begins to lead, until it ends by itself.</summary>
+    /// <summary>Runs the work each time the node leads and has applied its log, until it ends by itself.</summary>
     /// <param name="work">The work. It gets the term, and a token that is cancelled when the lease ends.</param>
     /// <param name="cancellationToken">Ends the work and the wait for the leadership.</param>
     public async Task RunAsync(Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -20,7 +20,7 @@ internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan i
         while (true)
         {
             var lease = await AskAsync(cancellationToken).ConfigureAwait(false);
-            var left = Left(lease);
+            var left = lease.IsBehind ? TimeSpan.Zero : Left(lease);
             if (left > TimeSpan.Zero && await RunAsync(lease.Term, left, work, cancellationToken).ConfigureAwait(false)) return;
             await PauseAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -26,7 +26,7 @@ internal sealed class CheckedCommands(ExactCodec codec, Type type, Func<ReadOnly
     private bool _hasCommands;
     private volatile bool _wantsLastSnapshot;
 
-    public bool AreJson => codec.Plain is JsonRaftCodec;
+    public bool AreJson => codec.Plain is IJsonCodec;
 
     /// <summary>
     /// Whether a snapshot should precede an orderly stop, because the next build may give the commands since the last one another

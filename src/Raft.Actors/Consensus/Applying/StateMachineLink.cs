@@ -46,6 +46,9 @@ internal sealed class StateMachineLink(
     /// <inheritdoc cref="CommitPosition.ApplyBuild"/>
     public ulong ApplyBuild => Capabilities.ApplyBuild;
 
+    /// <inheritdoc cref="LogPage.HasJsonCommands"/>
+    public bool HasJsonCommands => Capabilities.Commands?.AreJson == true;
+
     /// <summary>Whether the state machine decides commands before the log.</summary>
     public bool Decides => Capabilities.Deciding is not null;
 

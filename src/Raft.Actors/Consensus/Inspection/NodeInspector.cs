@@ -127,7 +127,7 @@ internal sealed class NodeInspector(
                 FirstIndex = state.Log.FirstIndex,
                 Receipt = signed?.ReceiptOf(entries),
                 WithoutChanges = machine.WithoutChanges(entries),
-                HasJsonCommands = machine.Capabilities.Commands?.AreJson == true,
+                HasJsonCommands = machine.HasJsonCommands,
             },
             node.Self);
         if (from <= state.Log.InMemoryAfter.Index) reader.Read(from, entries => Reply([.. reader.Fitting(entries).Take(limit)]));

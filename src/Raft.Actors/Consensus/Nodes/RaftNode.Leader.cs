@@ -230,7 +230,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void OnLeaseLeadership(Leadership leader)
     {
-        _context.Answer(leader.Lease.Grant());
+        _context.Answer(leader.Lease.Grant(_machine.LastApplied));
         if (leader.Lease.NeedsNewTerm && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
 

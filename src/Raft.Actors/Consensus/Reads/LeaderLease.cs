@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.State;
 using Raft.Actors.Transfers;
@@ -31,12 +32,12 @@ internal sealed class LeaderLease(NodeContext node, IRaftState state, LeaderStat
         && leader.HasQuorum(state.Members.Current, node.Now);
 
     /// <summary>Leases the leadership to work of this process. Before that has ended, the leader makes nobody campaign.</summary>
-    public LeadershipLease Grant()
+    public LeadershipLease Grant(LogIndex applied)
     {
         _isUsed = true;
         if (!transfer.TryResumeWork() || !IsHeld) return LeadershipLease.None;
         leader.LeasedUntil = leader.Lease.ConfirmedAt!.Value + node.Settings.Lease;
-        return new LeadershipLease(state.Term, leader.LeasedUntil);
+        return new LeadershipLease(state.Term, leader.LeasedUntil) { IsBehind = applied < leader.FirstIndexOfTerm };
     }
 
     /// <summary>Extends the lease to the newest round that a quorum has answered with its promise.</summary>

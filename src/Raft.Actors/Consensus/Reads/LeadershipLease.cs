@@ -21,4 +21,7 @@ internal sealed record LeadershipLease(Term Term, TimeSpan Until)
 {
     /// <summary>The node does not lead, or is not sure that it does.</summary>
     public static readonly LeadershipLease None = new(Term.Zero, TimeSpan.Zero);
+
+    /// <summary>Whether the node's state machine has yet to apply commands of earlier terms.</summary>
+    public bool IsBehind { get; init; }
 }

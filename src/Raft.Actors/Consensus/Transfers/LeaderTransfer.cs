@@ -83,7 +83,8 @@ internal sealed class LeaderTransfer(
     public void PursueTransfer()
     {
         if (transfer.Target is not { } target || (transfer.AwaitsWork && !TryHoldCommands())) return;
-        if (leader.Followers[target].Match < state.Log.LastIndex || node.Now < leader.LeasedUntil) return;
+        if (leader.Followers[target].Match < state.Log.LastIndex) return;
+        if (node.Now < leader.LeasedUntil) return;
         HasSentTimeoutNow = true;
         node.Peers[target].Tell(new TimeoutNow(state.Cluster, node.Id, state.Term));
     }

@@ -39,6 +39,22 @@ public sealed class LeaderWorkTests() : PatientTestKit(Config.Empty)
         await stop.CancelAsync();
     }
 
+    [Fact]
+    public async Task Work_begins_only_once_its_node_has_applied_the_commands_of_earlier_terms()
+    {
+        var began = Term.Zero;
+        var running = new LeaderWork(TestActor, new HastyClock(TimeSpan.Zero), Interval, RemainingOrDefault).RunAsync(
+            (term, _) => Task.FromResult(began = term), CancellationToken.None);
+
+        await ExpectMsgAsync<LeaseLeadership>();
+        LastSender.Tell(new LeadershipLease(new Term(1), Until: TimeSpan.FromHours(1)) { IsBehind = true });
+        await ExpectMsgAsync<LeaseLeadership>();
+        LastSender.Tell(new LeadershipLease(new Term(2), Until: TimeSpan.FromHours(1)));
+
+        await running.WaitAsync(RemainingOrDefault);
+        Assert.Equal(new Term(2), began);
+    }
+
     /// <summary>Starts at zero, and moves on whenever it is read.</summary>
     private sealed class HastyClock(TimeSpan step) : ITimeProvider
     {

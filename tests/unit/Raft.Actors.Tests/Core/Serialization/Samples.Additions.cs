@@ -6,7 +6,7 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
-    /// <summary>Puts failing work, a log of JSON, a lone restore and a probe with its release before the earlier samples.</summary>
+    /// <summary>Puts failing work, a log of JSON, a lone restore and a release before the earlier samples.</summary>
     private static object[] WithRelease(IReadOnlyList<object> earlier) =>
     [
         earlier.OfType<NodeStatus>().First() with { LeaderWorkAlarm = "It fails." },

@@ -128,7 +128,7 @@ public sealed class WithRaftTests
         var unnamed = Assert.Throws<InvalidOperationException>(() => two.Services.GetRequiredService<IRaftClient>());
         var unknown = Assert.Throws<InvalidOperationException>(() => two.Services.GetRequiredKeyedService<IRaftGroup>("c"));
 
-        Assert.Equal("Specify the Raft group: there are a, b.", unnamed.Message);
+        Assert.StartsWith("Specify the Raft group: there are a, b. Pass its name", unnamed.Message, StringComparison.Ordinal);
         Assert.Equal("There is no Raft group c: there are a, b.", unknown.Message);
         await two.StopAsync();
     }
