@@ -52,7 +52,7 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         {
             foreach (var member in actor.Fields().Where(field => IsLost(actor, field, facts)).Select(field => field.Member()))
                 ActorRules.ReportLost(member, member.Locations[0], report, !facts.IsAssigned(member) && !facts.IsChanged(member));
-            foreach (var member in ChangedHelpers(graph, actor)) ActorRules.ReportLost(member, member.Locations[0], report);
+            foreach (var member in OwnObjects.ChangedIn(graph, actor)) ActorRules.ReportLost(member, member.Locations[0], report);
             foreach (var parameter in actor.AndBases().SelectMany(Symbols.ConstructorParameters))
             {
                 if (facts.IsAssigned(parameter) && parameter.IsPrimaryParameter())
@@ -81,35 +81,9 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    /// <summary>The read-only fields whose objects the actor creates itself, unlike services, and its commands change.</summary>
-    private static IEnumerable<ISymbol> ChangedHelpers(CallGraph graph, INamedTypeSymbol actor)
-    {
-        var commands = actor.Handlers().Except(actor.Handlers(isReadOnly: true))
-            .Where(handler => handler.Parameters.FirstOrDefault()?.Type.AllInterfaces.Any(one => one.Name == "IQuery") != true);
-        foreach (var field in actor.Fields().Where(field => field.IsReadOnly && !IsMarked(field)))
-        {
-            var (member, isChanged) = (field.Member().OriginalDefinition, false);
-            var isCreated = member.ContainingType.InstanceConstructors.Append(member).SelectMany(graph.CodeOf).Any(
-                one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition) && IsOwnObject(one.ChildOperations.Last()));
-            if (!isCreated) continue;
-            var check = new QueryChangeCheck(graph, used => used.OriginalDefinition.Is(member), _ => isChanged = true);
-            foreach (var command in commands) check.Visit(command);
-            if (isChanged) yield return member;
-        }
-    }
-
-    /// <summary>An object that gets the actor, or a function of it, may lead to the state.</summary>
-    private static bool IsOwnObject(IOperation value) =>
-        value.Unconverted() is IObjectCreationOperation or ICollectionExpressionOperation && !value.Descendants().Any(
-            one => one is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance }
-                && (one.Parent is IArgumentOperation or IConversionOperation or IMethodReferenceOperation
-                    || ValueFlow.LambdaOf(one) is not null));
-
-    private static bool IsMarked(IFieldSymbol field) => field.Has("NotStored") || field.Member().Has("NotStored");
-
     private static bool IsLost(INamedTypeSymbol actor, IFieldSymbol field, ProgramFacts facts)
     {
-        if (IsMarked(field)) return false;
+        if (field.Has("NotStored") || field.Member().Has("NotStored")) return false;
         var isInjected = actor.ConstructorParameters().Concat(field.ContainingType.ConstructorParameters())
             .Any(parameter => parameter.Type.Is(field.Type));
         return !field.IsReadOnly || (!isInjected && field.Type.IsCollection() && facts.IsChanged(field.Member()));

@@ -296,7 +296,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
             ? new TimerMethod(tick.Method)
             : throw new ActorDefinitionException(
                 $"The timer {timer} needs a method of its actor, or a lambda that uses the actor's members and no local "
-                + "variable: keep such values in the state.");
+                + "variable: keep such values in the state. If another lambda of the handler uses one, pass a method.");
 
     private void Start(StartTimer timer)
     {

@@ -38,9 +38,12 @@ internal static class IndexInputCheck
     private static bool IsInitializer(ISymbol owner) =>
         owner is IFieldSymbol or IPropertySymbol or IMethodSymbol { MethodKind: MethodKind.StaticConstructor } && owner.IsStatic;
 
-    /// <summary>Any code of a static constructor may fill a table.</summary>
+    /// <summary>Any code of a static constructor may fill a table. An ignored member begins anew at each read.</summary>
     private static IEnumerable<IOperation> InitialValuesOf(CallGraph graph, IOperation use) =>
-        ValueFlow.Named(use) is { IsStatic: true } member
-            ? member.ContainingType.StaticConstructors.Append(member).SelectMany(graph.CodeOf)
-            : [];
+        ValueFlow.Named(use) switch
+        {
+            { IsStatic: true } member => member.ContainingType.StaticConstructors.Append(member).SelectMany(graph.CodeOf),
+            (IFieldSymbol or IPropertySymbol) and var member when member.IsGivenUp() => graph.CodeOf(member),
+            _ => [],
+        };
 }

@@ -48,10 +48,17 @@ internal sealed class TransactionCheck(CallGraph graph, INamedTypeSymbol actor, 
             var holders = code.Concat(created).Where(one => IsSelf(one) && !one.IsStored(lambda)).SelectMany(HoldersOf).ToArray();
             if (holders.All(_holders.Contains))
                 return code.Where(
-                    use => Begins(use) && !use.IsStored(lambda) && !use.Ancestors().OfType<INameOfOperation>().Any());
+                    use => Begins(use) && !use.IsStored(lambda) && !use.Ancestors().OfType<INameOfOperation>().Any()
+                        && !BecomesTick(use));
             _holders.UnionWith(holders);
         }
     }
+
+    /// <summary>Whether a method goes to a helper that only gives it to a timer.</summary>
+    private bool BecomesTick(IOperation use) => use.Parent?.Parent is IArgumentOperation { Parameter: { } parameter }
+        && use is IMethodReferenceOperation
+        && graph.CodeOf(parameter.ContainingSymbol).Where(one => parameter.Is(ValueFlow.Named(one))).ToArray() is var uses
+        && uses.Length > 0 && uses.All(IsTick);
 
     /// <summary>The call of another actor is a message.</summary>
     private bool Runs(IOperation use) => !use.IsStored(lambda) && !Begins(use)

@@ -17,10 +17,11 @@ internal sealed class UnawaitedWorkCheck(CallGraph graph)
         foreach (var operation in graph.AllCode.Where(one => one is IExpressionStatementOperation or IAnonymousFunctionOperation))
         {
             if (graph.OwnerOf(operation).ContainingType?.IsActorClass() != true) continue;
-            if (DroppedBy(operation) is { } task && task.Type.IsTask() && !task.IsStored() && UsesActor(task))
+            if ((DroppedBy(operation) ?? KeptBy(operation)) is { } task
+                && task.Type.IsTask() && !task.IsStored() && UsesActor(task))
                 Report(task.Where(), "This task");
             if (operation is IAnonymousFunctionOperation { Symbol: { IsAsync: true, ReturnsVoid: true } }
-                && LostWorkCheck.SenderOf(operation) is null && UsesActor(operation))
+                && LostWorkCheck.SenderOf(operation) is null && (UsesActor(operation) || ChangesElement(operation)))
                 Report(operation.Where(), "This async lambda returns void, so it");
         }
 
@@ -38,10 +39,27 @@ internal sealed class UnawaitedWorkCheck(CallGraph graph)
             var other => other as IInvocationOperation,
         };
 
+    /// <summary>A task that goes into a field, and that its method does not look at again.</summary>
+    private IInvocationOperation? KeptBy(IOperation statement) => statement is IExpressionStatementOperation
+    {
+        Operation: ISimpleAssignmentOperation { Target: IMemberReferenceOperation field, Value: IInvocationOperation task },
+    }
+        && field.IsOnThis() && !graph.CodeOf(graph.OwnerOf(statement)).Any(
+            use => use.Syntax.SpanStart > statement.Syntax.Span.End && field.Member.Is(ValueFlow.Named(use)))
+        ? task
+        : null;
+
+    /// <summary>Whether a lambda gets the elements of a collection in the state, and changes one.</summary>
+    private static bool ChangesElement(IOperation lambda) =>
+        lambda.Parent?.User() is IInvocationOperation call
+        && ComesFromState(call.Instance ?? call.Arguments[0].Value)
+        && lambda.Descendants().Any(use => use.IsWritten() && use.Receiver() is IParameterReferenceOperation);
+
     /// <summary>The arguments of a call are computed at once, and a one-way call is stored at once.</summary>
     private bool UsesActor(IOperation work) => work is IInvocationOperation call
         ? RunsInActor(call) || call.Descendants().OfType<IDelegateCreationOperation>().Any(UsesActor)
             || call.Arguments.Any(argument => IsPartOfState(argument.Value, call))
+            || (call.Instance is { } receiver && IsPartOfState(receiver, call))
             || (call.Instance is IInvocationOperation first && first.Type.IsTask() && UsesActor(first))
         : work.Descendants().Any(use => RunsInActor(use) || (use is ILocalReferenceOperation && IsPartOfState(use, work)));
 

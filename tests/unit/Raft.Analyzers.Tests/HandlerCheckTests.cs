@@ -39,6 +39,17 @@ public sealed class HandlerCheckTests
     [InlineData("{ State.Name = Guid.NewGuid().ToString(); await Other.Put(\"named\"); }")]
     public async Task One_that_stays_in_the_handler_is_not(string command) => Assert.Empty(await ProblemsAsync(command: command));
 
+    [Theory]
+    [InlineData("=> State.Parts.ForEach(async part => part.Price = await Task.FromResult(1));")]
+    [InlineData("{ _ = State.RaiseLater(); }")]
+    [InlineData("{ _job = Later(); } Task _job; async Task Later() => State.Parts.Add(await Task.FromResult(new Quote()));")]
+    public async Task Work_that_changes_the_state_after_its_handler_is_reported(string command) =>
+        Assert.Equal(["RAFT020"], await ProblemsAsync(command: command));
+
+    [Fact]
+    public async Task A_task_in_a_field_that_the_handler_awaits_is_not() =>
+        Assert.Empty(await ProblemsAsync(command: "{ _job = Up(); await _job; } Task _job; async Task Up() => State.Raise();"));
+
     private static Task<IEnumerable<string>> ProblemsAsync(string query = "=> 0;", string command = "{ }") =>
         ActorDiagnostics.IdsAsync($$"""
             using System;
@@ -57,6 +68,7 @@ public sealed class HandlerCheckTests
                 public List<Quote> Sorted => [.. Parts];
                 [JsonIgnore] public int? Cached { get; set; }
                 public int Raise() => Price += 1;
+                public async Task RaiseLater() => Price += await Task.FromResult(1);
             }
 
             interface IQuote : IActor { [ReadOnly] Task<int> Ask(); Task Run(); Task Put(string id); }

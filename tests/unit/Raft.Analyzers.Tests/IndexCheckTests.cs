@@ -40,6 +40,7 @@ public sealed class IndexCheckTests
     [InlineData("static readonly Regex Given; static Order() { Given = new(Environment.MachineName); }", "Environment.Machine")]
     [InlineData("static string Pattern { get; set; } static Regex Given { get; } = new(Pattern);", "Order.Pattern")]
     [InlineData("static readonly Guid Given = Guid.NewGuid();", "Guid.NewGuid")]
+    [InlineData("[System.Text.Json.Serialization.JsonIgnore] DateTime Given { get; } = DateTime.UtcNow;", "DateTime.UtcNow")]
     [InlineData("DateTime Given => new DateTime(Total).ToLocalTime();", "DateTime.ToLocalTime")]
     public async Task An_index_that_depends_on_its_process_does_not_compile(string members, string input) => Assert.StartsWith(
         $"RAFT029: The index Order.Label depends on {input}",

@@ -74,6 +74,9 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("readonly Sum _own = new();", "_own.Add(1)")]
     [InlineData("readonly Sum _own = new();", "_own.Total = 1")]
     [InlineData("readonly Sum _own = new();", "_own.All.Add(1)")]
+    [InlineData("readonly Sum _own = Make(); static Sum Make() => new();", "_own.Add(1)")]
+    [InlineData("readonly PriorityQueue<int, int> _own = new();", "_own.Enqueue(1, 1)")]
+    [InlineData("readonly System.Xml.Linq.XElement _own = new(\"a\");", "_own.Add(1)")]
     [InlineData("readonly Sum[] _own = [new()];", "_own[0].Add(1)")]
     [InlineData("Sum _own { get; } = new(); void Help() => _own.Add(1);", "Help()")]
     public async Task An_object_that_an_actor_creates_and_a_command_changes_is_reported(string field, string change) =>
@@ -87,6 +90,9 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("[NotStored] readonly Sum _own = new(); public void Handle(Card card) => _own.Add(1);")]
     [InlineData("readonly Defaults _given = defaults; public void Handle(Card card) => _given.Items = [];")]
     [InlineData("readonly Sum _own = new(); public record Ask : IQuery<int>; public int Handle(Ask ask) => ++_own.Total;")]
+    [InlineData("readonly Defaults[] _given = [defaults]; public void Handle(Card card) => _given[0].Items = [];")]
+    [InlineData("readonly Lazy<Defaults> _given = new(() => defaults); public void Handle(Card c) => _given.Value.Items = [];")]
+    [InlineData("readonly System.Threading.Lock _own = new(); public void Handle(Card card) => _own.Exit();")]
     public async Task One_that_is_only_read_is_marked_is_a_service_or_caches_for_a_query_is_not(string actor) =>
         Assert.Empty(await WarningsAsync("", $"{Sum} {actor}"));
 

@@ -26,6 +26,8 @@ public sealed class TransactionCheckTests
     [InlineData("public Task Close() => Context.Get<ICart>(\"other\").ShipAll();")]
     [InlineData(
         "public Task Close() => Help(this, Context.Get<ICart>(\"other\")); static Task Help(ICart me, ICart to) => to.Pay();")]
+    [InlineData(
+        "public async Task Close() => Every(Pay); void Every(Func<Task> it) => Context.StartTimer(\"t\", default, default, it);")]
     public async Task A_call_that_runs_as_a_transaction_is_not(string members) => Assert.Empty(await ProblemsAsync(members));
 
     [Theory]
