@@ -13,7 +13,9 @@ internal static class PemFile
     {
         var name = Path.GetFileName(path);
         if (new FileInfo(path).Length > MaxBytes) throw new CryptographicException($"{name} has more than {MaxBytes} bytes.");
-        var text = File.ReadAllText(path);
+
+        // Such files are joined with cat, and .NET skips a block that follows a byte order mark.
+        var text = File.ReadAllText(path).Replace('\uFEFF', '\n');
         return string.IsNullOrWhiteSpace(text) || text.Contains("-----BEGIN ", StringComparison.Ordinal)
             ? text
             : throw new CryptographicException(

@@ -23,6 +23,12 @@ internal sealed class LeaderJob(
     /// <summary>Most work never returns, so it has recovered once it has run for so long.</summary>
     private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long the work may take to end.</summary>
+    public required TimeSpan TimeToEnd { get; init; }
+
+    /// <summary>Ends the wait for work that has outlasted that time, because its host stops.</summary>
+    public CancellationToken Stop { get; init; }
+
     /// <summary>Returns if the work has returned by itself. Otherwise it is cancelled with the token.</summary>
     /// <param name="term">The node's term.</param>
     /// <param name="leads">Cancelled when the leadership ends.</param>
@@ -35,7 +41,7 @@ internal sealed class LeaderJob(
         using (var running = jobs.TryBegin(End))
         using (leads.Register(End))
         {
-            if (running is not null && await RepeatAsync(term, ends.Token).ConfigureAwait(false)) return;
+            if (running is not null && await RepeatAsync(term, running, ends.Token).ConfigureAwait(false)) return;
         }
 
         await pause(Timeout.InfiniteTimeSpan, leads).ConfigureAwait(false);
@@ -49,7 +55,7 @@ internal sealed class LeaderJob(
     }
 
     /// <returns>Whether the work has returned by itself.</returns>
-    private async Task<bool> RepeatAsync(Term term, CancellationToken ends)
+    private async Task<bool> RepeatAsync(Term term, IDisposable running, CancellationToken ends)
     {
         var (delay, isDone) = (TimeSpan.Zero, false);
         while (!ends.IsCancellationRequested && !isDone)
@@ -63,7 +69,7 @@ internal sealed class LeaderJob(
                 delay = TimeSpan.Zero;
             }
 
-            var failure = await run.ConfigureAwait(false);
+            var failure = await EndOfAsync(run, running, ends).ConfigureAwait(false);
             if (ends.IsCancellationRequested)
             {
                 if (failure is not (null or OperationCanceledException))
@@ -85,6 +91,20 @@ internal sealed class LeaderJob(
 
         jobs.Report(this, failure: null);
         return isDone;
+    }
+
+    /// <summary>Nothing waits for work that ignores its token, except the same work of a later term.</summary>
+    private async Task<Exception?> EndOfAsync(Task<Exception?> run, IDisposable running, CancellationToken ends)
+    {
+        await ((Task)run).WaitAsync(ends).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (run.IsCompleted || await Task.WhenAny(run, pause(TimeToEnd, CancellationToken.None)).ConfigureAwait(false) == run)
+            return await run.ConfigureAwait(false);
+
+        var overdue = $"{name} has not ended within {TimeToEnd.TotalSeconds} s of its cancellation, and can't begin again here.";
+        log.Warning("{Problem} Make it observe its token, or raise raft.leader-work-timeout.", overdue);
+        jobs.Report(this, overdue);
+        running.Dispose();
+        return await run.WaitAsync(Stop).ConfigureAwait(false);
     }
 
     private static async Task<Exception?> FailureOfAsync(Task task)

@@ -209,7 +209,12 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     internal Task RunAsLeaderAsync(string name, Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         var (jobs, log) = (RunningGroups.Of(_system).JobsOf(Settings.Group), Logging.GetLogger(_system, typeof(LeaderJob)));
-        return RunUnderLeaseAsync(new LeaderJob(name, work, jobs, log, Pause.ForAsync).RunAsync, cancellationToken);
+        var job = new LeaderJob(name, work, jobs, log, Pause.ForAsync)
+        {
+            TimeToEnd = Settings.LeaderWorkTimeout,
+            Stop = cancellationToken,
+        };
+        return RunUnderLeaseAsync(job.RunAsync, cancellationToken);
     }
 
     /// <summary>The same for the library's own work, which may itself ask for a transfer, so that none waits for it.</summary>

@@ -11,18 +11,20 @@ internal static class HookProcess
     /// <summary>
     /// Kills a script, and everything that it started in its process group, when this process ends, even by SIGKILL. A shell
     /// between the two reads a pipe that only this process can write to. Nothing is ever written, so the read ends with this
-    /// process. The script is the first argument. Without setsid, as on macOS, only the script itself is killed.
+    /// process. The script is the first argument. Without setsid, as on macOS, only the script itself is killed. The shell
+    /// outlasts a signal to the node's process group, as from a terminal, because the node then stops in order.
     /// </summary>
     private const string Guard = """
         exec 3<&0 </dev/null
         if command -v setsid >/dev/null; then setsid "$1" 3<&- & else "$1" 3<&- & fi
         hook=$!
+        trap '' HUP INT QUIT TERM
         { read -r _ <&3; kill -KILL "-$hook" || kill -KILL "$hook"; } >/dev/null 2>&1 &
         guard=$!
         exec 3<&-
         wait "$hook"
         code=$?
-        kill "$guard"
+        kill -KILL "$guard"
         exit "$code"
         """;
 
@@ -91,7 +93,7 @@ internal static class HookProcess
         await using (limit.Token.Register(() => isKilled = TryKill(process)).ConfigureAwait(false))
             await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
 
-        return isKilled && cancellationToken.IsCancellationRequested ? "was killed because the node is stopping"
+        return isKilled && cancellationToken.IsCancellationRequested ? "was killed because the node stops or resigns"
             : isKilled ? $"exceeded the timeout of {timeout.TotalSeconds} s and was killed"
             : process.ExitCode != 0 ? $"exited with code {process.ExitCode}"
             : null;

@@ -19,12 +19,13 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
     private readonly GroupId _group;
     private readonly NodeId _node;
     private readonly RoleHookPlan _plan = new();
-    private readonly CancellationTokenSource _stop = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LeaderJobs _jobs;
     private IDisposable? _job;
     private IActorRef? _asker;
-    private bool _isRunning;
+
+    /// <summary>The role of the script that runs, and what kills it.</summary>
+    private (RaftRole Role, CancellationTokenSource Stop)? _running;
 
     /// <param name="options">The scripts.</param>
     /// <param name="group">The Raft group.</param>
@@ -36,7 +37,7 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         _node = node;
         _jobs = RunningGroups.Of(Context.System).JobsOf(group);
         Receive<RoleChanged>(changed => changed.Group == group && changed.Node == node, OnRoleChanged);
-        Receive<Resign>(_ => Skip(_plan.Resign()));
+        Receive<Resign>(_ => OnResign());
         Receive<NodeHalted>(halted => halted.Group == group && halted.Node == node, _ => Skip(_plan.Stop()));
         Receive<Finish>(_ =>
         {
@@ -55,13 +56,13 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
     /// <summary>Cancels the current run.</summary>
     protected override void PostStop()
     {
-        _stop.Cancel();
+        _running?.Stop.Cancel();
         Dispose();
     }
 
     public void Dispose()
     {
-        _stop.Dispose();
+        _running?.Stop.Dispose();
         _job?.Dispose();
     }
 
@@ -79,6 +80,13 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         Skip(_plan.Take(changed));
     }
 
+    /// <summary>A slow script of the leader would use up the time that the follower's has.</summary>
+    private void OnResign()
+    {
+        if (_running is (RaftRole.Leader, var stop)) stop.Cancel();
+        Skip(_plan.Resign());
+    }
+
     private void Skip(IReadOnlyList<RoleHook> outdated)
     {
         foreach (var hook in outdated.Where(h => _options.ScriptOf(h.Role) is not null))
@@ -88,13 +96,13 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
 
     private void RunNext()
     {
-        if (_isRunning) return;
+        if (_running is not null) return;
         while (_plan.Next() is { } hook)
         {
             if (_options.ScriptOf(hook.Role) is not { } script) continue;
-            _isRunning = true;
+            _running = (hook.Role, new CancellationTokenSource());
             _log.Info("{0} term {1}: {2} runs", _node, hook.Term, hook.Variable);
-            RunAsync(hook, script).PipeTo(Self);
+            RunAsync(hook, script, _running.Value.Stop.Token).PipeTo(Self);
             return;
         }
 
@@ -108,9 +116,9 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         _asker = null;
     }
 
-    private Task<Ended> RunAsync(RoleHook hook, string script)
+    private Task<Ended> RunAsync(RoleHook hook, string script, CancellationToken stop)
     {
-        var (log, node, stop) = (_log, _node, _stop.Token);
+        var (log, node) = (_log, _node);
         void Write(string line) => log.Info("{0} term {1}: {2}: {3}", node, hook.Term, hook.Variable, line);
         return Task.Run(async () => new Ended(
             hook, await HookProcess.RunAsync(script, VariablesOf(hook), _options.Timeout, Write, stop).ConfigureAwait(false)));
@@ -127,7 +135,8 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
 
     private void OnEnded(Ended ended)
     {
-        _isRunning = false;
+        _running?.Stop.Dispose();
+        _running = null;
         if (ended.Problem is { } problem)
             _log.Warning("{0} term {1}: {2} {3}", _node, ended.Hook.Term, ended.Hook.Variable, problem);
         _jobs.Report(ended.Hook.Role, ended.Problem is null ? null : $"{ended.Hook.Variable} {ended.Problem}.");

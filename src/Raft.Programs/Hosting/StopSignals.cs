@@ -5,13 +5,16 @@ namespace Raft.Programs.Hosting;
 /// <summary>Turns each signal that asks a server to end into a cancellation, so that it stops in order.</summary>
 internal sealed class StopSignals : IDisposable
 {
-    private readonly CancellationTokenSource _stop;
+#pragma warning disable CA2213 // A handler can run after its registration was disposed of.
+    private readonly CancellationTokenSource _stop = new();
+#pragma warning restore CA2213
+    private readonly CancellationTokenRegistration _other;
     private readonly PosixSignalRegistration[] _registrations;
 
     /// <param name="other">Stops the server, too.</param>
     public StopSignals(CancellationToken other = default)
     {
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(other);
+        _other = other.Register(_stop.Cancel);
 
         // .NET leaves a signal alone that the process was started to ignore, as by nohup.
         PosixSignal[] signals = [PosixSignal.SIGHUP, PosixSignal.SIGINT, PosixSignal.SIGQUIT, PosixSignal.SIGTERM];
@@ -23,7 +26,7 @@ internal sealed class StopSignals : IDisposable
     public void Dispose()
     {
         foreach (var registration in _registrations) registration.Dispose();
-        _stop.Dispose();
+        _other.Dispose();
     }
 
     private void Stop(PosixSignalContext signal)

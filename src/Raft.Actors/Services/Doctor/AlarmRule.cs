@@ -16,8 +16,8 @@ internal static class AlarmRule
         foreach (var node in nodes.Where(node => node.LeaderWorkAlarm is not null))
             yield return new Topic("leader work").About(node.NodeId).Problem(
                 $"On {node.NodeId}: {node.LeaderWorkAlarm}",
-                $"The log of {node.NodeId} has the reason. A service is retried by itself; a script runs again when the leader "
-                + "changes, as after raft transfer.");
+                $"The log of {node.NodeId} has the reason. A service that has thrown is retried. For a script, or a service that "
+                + "does not end, mend the cause and restart the node.");
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
             yield return new Topic("space").About(node.NodeId).Problem(
                 node.SpaceAlarm!,

@@ -39,7 +39,8 @@ internal static class PartialRestore
         throw new RaftConfigurationException(
             $"{stored.Node} was restored with only {string.Join(", ", restored)}, so {string.Join(", ", empty)} would begin "
             + "empty. Nothing was changed. Restore a backup of all groups, which raft backup takes without --group. To give "
-            + $"their data up instead, set {Key} to {string.Join(',', empty)} for the first start.");
+            + $"their data up instead, set {Key} to {string.Join(',', empty)} for the first start; their terms and fencing "
+            + "tokens then begin at 1 again, so reset the systems that check them.");
     }
 
     /// <summary>Returns the groups whose journals pass a test. One that can't be read fails it, and its node says so.</summary>

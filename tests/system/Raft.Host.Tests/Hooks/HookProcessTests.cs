@@ -43,8 +43,13 @@ public sealed class HookProcessTests : IDisposable
 
         var run = HookProcess.RunAsync(script, Variables, Long, _ => stop.Cancel(), stop.Token);
 
-        Assert.Equal("was killed because the node is stopping", await run);
+        Assert.Equal("was killed because the node stops or resigns", await run);
     }
+
+    [Fact]
+    public async Task A_signal_for_the_node_does_not_part_it_from_its_script() => Assert.Equal(
+        "exited with code 7",
+        await RunAsync("until grep -q 'SigIgn.*[13579bdf]$' /proc/$PPID/status; do :; done; kill -HUP $PPID; exit 7", Long));
 
     [Fact]
     public async Task A_program_that_a_script_leaves_behind_holds_up_nothing()

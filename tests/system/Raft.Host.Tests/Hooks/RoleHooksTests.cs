@@ -98,6 +98,15 @@ public sealed class RoleHooksTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stop_kills_a_slow_script_of_the_leader_and_runs_that_of_the_follower()
+    {
+        await using (await StartAsync(nodes: 1, "echo $RAFT_ROLE n1 0 x >> $LOG; [ $RAFT_ROLE = follower ] || sleep 1000"))
+            await LinesAsync(lines => lines.Any(l => l.Role == "leader"));
+
+        Assert.Equal(["follower", "leader", "follower"], (await LinesAsync(_ => true)).Select(l => l.Role));
+    }
+
+    [Fact]
     public async Task A_script_that_fails_is_named_by_the_status()
     {
         await using var cluster = await StartAsync(nodes: 1, "[ $RAFT_ROLE = follower ]");

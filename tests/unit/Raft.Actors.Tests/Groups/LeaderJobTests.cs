@@ -82,12 +82,32 @@ public sealed class LeaderJobTests : IDisposable
 
         _jobs.Close();
         await cancelled.Task.WaitAsync(Patience);
+        await NextPauseAsync();
         Assert.True(_jobs.AreRunning);
         cleanup.SetException(new IOException());
 
         Assert.Equal(Timeout.InfiniteTimeSpan, (await NextPauseAsync()).Time);
         Assert.False(_jobs.AreRunning);
         await LoseLeadershipAsync(running);
+    }
+
+    [Fact]
+    public async Task Work_that_ignores_its_token_is_named_after_the_time_limit_and_holds_up_no_stop()
+    {
+        var begun = new TaskCompletionSource();
+        var running = Run(_ =>
+        {
+            begun.SetResult();
+            return new TaskCompletionSource().Task;
+        });
+        await begun.Task.WaitAsync(Patience);
+
+        await _leads.CancelAsync();
+        (await NextPauseAsync()).End.SetResult();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running.WaitAsync(Patience));
+        Assert.StartsWith("Invoices has not ended within 3 s", _jobs.Alarm, StringComparison.Ordinal);
+        Assert.False(_jobs.AreRunning);
     }
 
     [Fact]
@@ -107,7 +127,10 @@ public sealed class LeaderJobTests : IDisposable
 
     private Task Run(Func<CancellationToken, Task> work) =>
         new LeaderJob("Invoices", (_, token) => work(token), _jobs, NoLogger.Instance, PauseAsync)
-            .RunAsync(new Term(1), _leads.Token);
+        {
+            TimeToEnd = TimeSpan.FromSeconds(3),
+            Stop = _leads.Token,
+        }.RunAsync(new Term(1), _leads.Token);
 
     private Task PauseAsync(TimeSpan time, CancellationToken cancellationToken)
     {
