@@ -25,6 +25,9 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
     /// <summary>The index of the last command that the state contains.</summary>
     public LogIndex LastCommand => _lastCommand;
 
+    /// <summary>What the user's state machine threw when it applied a command or restored a snapshot; null if nothing.</summary>
+    public Exception? Thrown { get; private set; }
+
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
     /// <summary>Those of the user's state machine. A store has its leader tasks only if the workload asks for them.</summary>
@@ -57,17 +60,65 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        var result = _machine.Apply(context, command);
+        ReadOnlyMemory<byte> result;
+        try
+        {
+            result = _machine.Apply(context, command);
+        }
+        catch (Exception e)
+        {
+            Thrown = e;
+            throw;
+        }
+
         _lastCommand = context.Index;
         if (node is not null) group.Observer.OnApplied(node.View, context, command, result, _machine);
         return result;
     }
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _machine.Query(query);
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        try
+        {
+            return _machine.Query(query);
+        }
+        catch (Exception e)
+        {
+            group.Observer.QueryThrew?.Invoke(query, e);
+            throw;
+        }
+    }
 
-    public IStateCapture Capture() => new ObservedCapture(this, WholeState.CaptureOf(_machine), isWhole: true);
+    public IStateCapture Capture() => new ObservedCapture(this, Write(() => WholeState.CaptureOf(_machine)), isWhole: true);
+
+    /// <summary>Tells the observer if the state can't be written. One that captures may be in the middle of a snapshot.</summary>
+    public void TryWrite()
+    {
+        if (_machine is ICapturingStateMachine || node is not { View.State.IsRunning: true }) return;
+        try
+        {
+            _machine.TakeSnapshot(new ArrayBufferWriter<byte>());
+        }
+        catch (Exception e)
+        {
+            OnUnwritable(e);
+        }
+    }
 
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
+    {
+        try
+        {
+            RestorePart(ref snapshot, isFirst, isLast);
+        }
+        catch (Exception e)
+        {
+            Thrown = e;
+            throw;
+        }
+    }
+
+    private void RestorePart(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
         var nothing = ReadOnlySequence<byte>.Empty;
         if (isFirst) (_machine as ICapturingStateMachine)?.RestoreNext(ref nothing, isFirst: true, isLast: false);
@@ -100,6 +151,26 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         return growth;
     }
 
+    private T Write<T>(Func<T> write)
+    {
+        try
+        {
+            return write();
+        }
+        catch (Exception e)
+        {
+            OnUnwritable(e);
+            throw;
+        }
+    }
+
+    /// <summary>Faults harm a state store on purpose. A node stops if it can't read its store, and that is checked.</summary>
+    private void OnUnwritable(Exception cause)
+    {
+        if (node is not null && group.Workload is not IHostedWorkload && Capabilities.Of(_machine).Stored?.Tables.Store is null)
+            group.Observer.OnUnwritable(node, cause);
+    }
+
     private ObservedCapture Headed(StoredState stored) => new(this, stored.CaptureHead(), isWhole: false);
 
     private void OnCaptured(LogIndex lastCommand, ReadOnlySpan<byte> bytes)
@@ -121,7 +192,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
                 snapshot.Advance(sizeof(long));
             }
 
-            var hasMore = capture.WriteNext(_bytes, bytes);
+            var hasMore = machine.Write(() => capture.WriteNext(_bytes, bytes));
             snapshot.Write(_bytes.WrittenSpan[written..]);
             if (!hasMore && isWhole) machine.OnCaptured(_lastCommand, _bytes.WrittenSpan);
             return hasMore;

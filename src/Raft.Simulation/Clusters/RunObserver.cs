@@ -70,6 +70,12 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>The first property that was violated.</summary>
     public Violation? Violation { get; private set; }
 
+    /// <summary>The exception behind <see cref="Violation"/>; null if there is none.</summary>
+    public Exception? Cause { get; private set; }
+
+    /// <summary>Tells a scenario the bytes of a query at which a state machine threw.</summary>
+    public Action<ReadOnlyMemory<byte>, Exception>? QueryThrew { get; set; }
+
     /// <summary>Whether the group may have lost committed entries, so that its logs can't be compared any more.</summary>
     public bool HasHistoryEnded { get; private set; }
 
@@ -369,8 +375,22 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
         var mayHalt = machine is ClonedMachine || _isMisled;
         if (InjectedFaults.Explain(node, error.Cause) || (mayHalt && error.Cause is null or NodeHaltedException)) return;
+        if (Violation is null) Cause = (node?.View.Machine as ObservedStateMachine)?.Thrown ?? error.Cause;
         foreach (var check in _checks.All)
             check.OnUnexplainedFailure(Cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
+        if (Violation is null) Cause = null;
+    }
+
+    /// <summary>A node only warns of this, and a run would pass without having tested a snapshot.</summary>
+    public void OnUnwritable(SimulatedNode node, Exception cause)
+    {
+        if (Violation is not null || HasHistoryEnded || InjectedFaults.Explain(node, cause)) return;
+        Cause = cause;
+        Found(new Violation(
+            "states are writable",
+            "Raft §7",
+            "a log stays short only if the state machine can write its state",
+            $"that of {node} threw {cause.GetType().Name}: {cause.Message.TrimEnd('.')}"));
     }
 
     /// <summary>Raft promises nothing while a member lies, so no check observes what follows.</summary>
@@ -401,6 +421,10 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         _watchers.End();
         foreach (var check in _checks.All) check.OnEnd(Cluster);
+
+        // A short run may have had no snapshot.
+        foreach (var node in group.Nodes) (node.View.Machine as ObservedStateMachine)?.TryWrite();
+        if (Cause is not null && Violation is { } violation) throw new ViolationException(violation, Cause);
         try
         {
             Judged = group.Workload.Verify(_history);

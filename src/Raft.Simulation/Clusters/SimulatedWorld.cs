@@ -134,7 +134,7 @@ internal sealed class SimulatedWorld : IDisposable
     {
         foreach (var group in _groups)
         {
-            if (group.Observer.Violation is { } violation) throw new ViolationException(violation);
+            if (group.Observer.Violation is { } violation) throw new ViolationException(violation, group.Observer.Cause);
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class ScenarioChange
     /// <exception cref="ScenarioException">It has not.</exception>
     public NodeStatus ExpectDone()
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         return Reply as NodeStatus ?? throw _cluster.Failed("the members are expected to change", $"the answer is {Show()}");
     }
 
@@ -29,7 +29,7 @@ public sealed class ScenarioChange
     /// <exception cref="ScenarioException">It was not refused, or for another reason.</exception>
     public void ExpectRefused(MembersRefusal refusal)
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         if ((Reply as MembersRefused)?.Refusal != refusal)
             throw _cluster.Failed($"the change is expected to be refused: {refusal}", $"the answer is {Show()}");
     }
@@ -38,7 +38,7 @@ public sealed class ScenarioChange
     /// <exception cref="ScenarioException">There is an answer.</exception>
     public void ExpectUnderWay()
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         if (Reply is not null) throw _cluster.Failed("the change is expected to be in progress", $"the answer is {Show()}");
     }
 

@@ -10,7 +10,7 @@ public sealed class ScenarioException : Exception
     {
     }
 
-    internal ScenarioException(string message, Exception cause)
+    internal ScenarioException(string message, Exception? cause)
         : base(message, cause)
     {
     }

@@ -51,6 +51,12 @@ internal static class ScenarioLog
     [
         .. from entry in drawn.Split(' ', StringSplitOptions.RemoveEmptyEntries)
            let parts = entry.Split(':', 2)
-           select (new Term(long.Parse(parts[0], CultureInfo.InvariantCulture)), parts.Length == 2 ? parts[1] : null),
+           select (TermOf(parts[0], drawn), parts.Length == 2 ? parts[1] : null),
     ];
+
+    private static Term TermOf(string word, string drawn) => long.TryParse(word, CultureInfo.InvariantCulture, out var term)
+        ? new Term(term)
+        : throw new ArgumentException(
+            $"'{word}' in the log '{drawn}' is no term. Spaces separate entries such as '1 2:a', so a command can't have one. "
+            + "Use a command without spaces, or check it with ExpectApplied.");
 }

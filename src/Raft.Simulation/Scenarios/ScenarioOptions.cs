@@ -19,8 +19,8 @@ public sealed record ScenarioOptions
     public bool HasElectionTimers { get; init; }
 
     /// <summary>
-    /// Creates an empty state machine. The default accepts texts as commands, returns <c>index:command</c> for each, and answers
-    /// every query with all applied commands, separated by spaces.
+    /// Creates a new, empty state machine. The default accepts texts as commands, returns <c>index:command</c> for each, and
+    /// answers every query with all applied commands, separated by spaces.
     /// </summary>
     public Func<IStateMachine> StateMachine { get; init; } = () => new TextMachine();
 

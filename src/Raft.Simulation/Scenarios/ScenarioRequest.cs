@@ -21,30 +21,39 @@ public sealed class ScenarioRequest
     internal ReadOnlyMemory<byte> Result => _operation.Result;
 
     /// <summary>Expects that the request was done: the command is committed and applied, or the query answered.</summary>
-    /// <param name="result">The expected result of the state machine; a string is its raw text. Null accepts any.</param>
+    /// <exception cref="ScenarioException">The request was not done.</exception>
+    public void ExpectDone() => Expect(OperationOutcome.Done);
+
+    /// <summary>Expects that the request was done, with a result that has the value or the bytes of this one.</summary>
+    /// <param name="result">The expected result of the state machine; a string is its raw text, and null is null.</param>
     /// <exception cref="ScenarioException">The request was not done, or has another result.</exception>
-    public void ExpectDone(object? result = null)
+    public void ExpectDone(object? result)
     {
-        Expect(OperationOutcome.Done);
-        if (result is null) return;
-        var expected = _cluster.Codec.EncodeResult(_operation.Request.Kind, result).Span;
-        if (!expected.SequenceEqual(Result.Span))
+        ExpectDone();
+        if (!_cluster.Codec.IsResult(_operation.Request.Kind, Result, result, out var expected))
             throw _cluster.Failed(
-                $"{this} is expected to give '{Encoding.UTF8.GetString(expected)}'",
-                $"it gave '{Encoding.UTF8.GetString(Result.Span)}'");
+                $"{this} is expected to give '{expected}'",
+                Gave() + (result is null ? " (to accept any result, use ExpectDone())" : ""));
     }
 
-    /// <summary>Expects that the request to a typed state machine was done, and returns its result.</summary>
-    /// <typeparam name="T">The type of the state machine's results, or of its answers for a query.</typeparam>
-    /// <exception cref="ScenarioException">The request was not done.</exception>
+    /// <summary>Expects that the request to a typed state machine was done with a result of this type, and returns it.</summary>
+    /// <typeparam name="T">The type of the state machine's results or answers, or one that derives from it.</typeparam>
+    /// <exception cref="ScenarioException">The request was not done, or its result has another type.</exception>
     public T ExpectDone<T>()
     {
-        Expect(OperationOutcome.Done);
-        return _operation.ResultAs<T>();
+        ExpectDone();
+        try
+        {
+            return _operation.ResultAs<T>();
+        }
+        catch (InvalidCastException e)
+        {
+            throw _cluster.Failed($"{this} is expected to give a result of type {typeof(T).Name}", Gave(), e);
+        }
     }
 
     /// <summary>Expects that the request has had no effect and never will.</summary>
-    /// <exception cref="ScenarioException">The request ended otherwise, or is still in progress.</exception>
+    /// <exception cref="ScenarioException">The request ended otherwise, is still in progress, or its query threw.</exception>
     public void ExpectUnavailable() => Expect(OperationOutcome.NotDone);
 
     /// <summary>Expects that the outcome is unknown: the request may or may not take effect.</summary>
@@ -61,7 +70,7 @@ public sealed class ScenarioRequest
     public T ExpectReply<T>()
         where T : ClientReply
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         return Reply as T
             ?? throw _cluster.Failed($"{this} is expected to be answered with {typeof(T).Name}", $"the answer is {Show()}");
     }
@@ -84,10 +93,14 @@ public sealed class ScenarioRequest
 
     private void Expect(OperationOutcome expected)
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
+        if (Outcome != OperationOutcome.Done && _operation.Thrown is { } thrown)
+            throw _cluster.Failed($"{this} is expected to be {expected}", $"Query threw {SimulatedCluster.Show(thrown)}", thrown);
         if (Outcome != expected)
             throw _cluster.Failed($"{this} is expected to be {expected}", $"it is {Outcome}, with answer {Show()}");
     }
+
+    private string Gave() => $"it gave '{Encoding.UTF8.GetString(Result.Span)}'";
 
     private string Show() => Reply?.ToString() ?? "none";
 }

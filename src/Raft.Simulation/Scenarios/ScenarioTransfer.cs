@@ -19,7 +19,7 @@ public sealed class ScenarioTransfer
     /// <exception cref="ScenarioException">Leadership was not transferred.</exception>
     public LeadershipTransferred ExpectDone()
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         return Reply as LeadershipTransferred
             ?? throw _cluster.Failed("the leadership is expected to be transferred", $"the answer is {Show()}");
     }
@@ -29,7 +29,7 @@ public sealed class ScenarioTransfer
     /// <exception cref="ScenarioException">The transfer was not refused, or for another reason.</exception>
     public void ExpectRefused(TransferRefusal refusal)
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         if ((Reply as TransferRefused)?.Refusal != refusal)
             throw _cluster.Failed($"the transfer is expected to be refused: {refusal}", $"the answer is {Show()}");
     }
@@ -38,7 +38,7 @@ public sealed class ScenarioTransfer
     /// <exception cref="ScenarioException">The transfer has ended.</exception>
     public void ExpectUnderWay()
     {
-        _cluster.Settle();
+        _cluster.SettleToExpect();
         if (Reply is not null) throw _cluster.Failed("the transfer is expected to be in progress", $"the answer is {Show()}");
     }
 

@@ -46,7 +46,7 @@ public sealed partial class SimulatedCluster
         using var turn = TakeTurn();
         var nodes = among is null ? Group.Nodes : Nodes(among);
         SimulatedNode? Leader() => nodes.FirstOrDefault(n => n.View.State is { IsRunning: true, Role: RaftRole.Leader });
-        if (!Group.World.RunUntil(Group.Loop.Now + within, () => Leader() is not null))
+        if (!RunUntil(within, () => Leader() is not null))
             throw Failed(
                 $"one of {string.Join(", ", nodes)} is expected to lead within {within.TotalSeconds} s",
                 _electionTimers.AreHeld ? "none does, and none campaigns by itself without HasElectionTimers" : "none does");

@@ -31,7 +31,7 @@ public sealed partial class SimulatedCluster
     public void ExpectNoLeader(string? nodes = null)
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in nodes is null ? Group.Nodes : Nodes(nodes))
         {
             if (node.View.State is { IsRunning: true, Role: RaftRole.Leader } state)
@@ -77,7 +77,7 @@ public sealed partial class SimulatedCluster
     public void ExpectLog(string nodes, string log)
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in Nodes(nodes))
         {
             RequireRunning(node);
@@ -93,7 +93,7 @@ public sealed partial class SimulatedCluster
     public void ExpectOnDisk(string nodes, string log)
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in Nodes(nodes))
         {
             var disk = node.View.Disk.Log;
@@ -149,7 +149,7 @@ public sealed partial class SimulatedCluster
     public void ExpectDown(string nodes)
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in Nodes(nodes))
         {
             if (node.View.State.IsRunning) throw Failed($"{node} is expected to be down", "it runs");
@@ -179,7 +179,7 @@ public sealed partial class SimulatedCluster
     public void ExpectConverged()
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         var running = Group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
         var leader = running.FirstOrDefault(n => n.View.State.Role == RaftRole.Leader)
             ?? throw Failed("one node is expected to lead", "none does");
@@ -211,13 +211,27 @@ public sealed partial class SimulatedCluster
         return picture.ToString();
     }
 
-    internal ScenarioException Failed(string expected, string found) =>
-        new($"At {Now.TotalMilliseconds} ms {expected}, but {found}.\n{this}");
+    internal ScenarioException Failed(string expected, string found, Exception? cause = null) =>
+        new($"At {Now.TotalMilliseconds} ms {expected}, but {found}.\n{this}", cause);
+
+    internal static string Show(Exception thrown) => $"{thrown.GetType().Name}: {thrown.Message.TrimEnd('.')}";
+
+    internal void SettleToExpect()
+    {
+        RequireStarted();
+        Settle();
+    }
+
+    private void RequireStarted()
+    {
+        if (!_hasStarted)
+            throw new InvalidOperationException("The cluster has not been started, so nothing can be checked. Call Start first.");
+    }
 
     private void Expect<T>(string nodes, string what, T expected, Func<SimulatedNode, T> actual)
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in Nodes(nodes))
         {
             RequireRunning(node);

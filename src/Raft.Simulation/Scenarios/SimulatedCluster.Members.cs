@@ -72,7 +72,7 @@ public sealed partial class SimulatedCluster
     public void ExpectMembers(string nodes, string voters, string learners = "")
     {
         using var turn = TakeTurn();
-        Settle();
+        SettleToExpect();
         foreach (var node in Nodes(nodes))
         {
             var members = MembersOf(node.Name);

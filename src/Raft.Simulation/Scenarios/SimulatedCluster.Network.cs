@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Scenarios;
@@ -10,9 +11,10 @@ public sealed partial class SimulatedCluster
     public void Partition(string groups)
     {
         using var turn = TakeTurn();
-        var parts = groups.Split('|').Select(Machines).ToArray();
-        if (parts.Length < 2 || parts.Any(part => part.Length == 0))
+        var sides = groups.Split('|');
+        if (sides.Length < 2 || sides.Any(string.IsNullOrWhiteSpace))
             throw new ArgumentException($"'{groups}' does not name the sides of a partition. Use a text such as 'n1 n2 | n3'.");
+        var parts = sides.Select(Machines).ToArray();
         foreach (var part in parts) _network.Cut(part, parts.Where(other => other != part).SelectMany(other => other));
         Settle();
     }
@@ -32,7 +34,7 @@ public sealed partial class SimulatedCluster
     public void Isolate(string nodes)
     {
         using var turn = TakeTurn();
-        foreach (var node in Nodes(nodes))
+        foreach (var node in AnyNodes(nodes))
         {
             var others = Group.Nodes.Where(other => other != node).ToArray();
             _network.Cut([node], others);
@@ -87,7 +89,9 @@ public sealed partial class SimulatedCluster
         bool reversed = false)
     {
         using var turn = TakeTurn();
-        if (_network.Deliver(Filter(from, to, where), times, keep, reversed) == 0)
+        var delivered = _network.Deliver(Filter(from, to, where), times, keep, reversed);
+        ThrowMistake();
+        if (delivered == 0)
             throw Failed(
                 $"a {typeof(T).Name} from {from ?? "any machine"} to {to ?? "any machine"} is expected to be held",
                 "there is none");
@@ -101,6 +105,7 @@ public sealed partial class SimulatedCluster
     public IReadOnlyList<T> Held<T>(string? from = null, string? to = null)
     {
         using var turn = TakeTurn();
+        RequireStarted();
         return [.. _network.Held.Where(Filter<T>(from, to, where: null)).Select(p => (T)p.Message)];
     }
 
@@ -111,6 +116,7 @@ public sealed partial class SimulatedCluster
     public IReadOnlyList<T> Sent<T>(string? from = null, string? to = null)
     {
         using var turn = TakeTurn();
+        RequireStarted();
         return _network.Sent<T>(Filter<T>(from, to, where: null));
     }
 
@@ -129,11 +135,33 @@ public sealed partial class SimulatedCluster
 
     private Func<Packet, bool> Filter<T>(string? from, string? to, Predicate<T>? where)
     {
+        RequireTravels(typeof(T));
         var (senders, receivers) = (NamesOf(from), NamesOf(to));
         return packet => packet.Message is T message
             && senders?.Contains(packet.From.Machine.Name) != false
             && receivers?.Contains(packet.To.Machine.Name) != false
-            && where?.Invoke(message) != false;
+            && (where is null || Holds(where, message));
+    }
+
+    private void RequireTravels(Type type)
+    {
+        var all = Group.System.Serialization;
+        if (type != typeof(object) && all.FindSerializerForType(type) != all.FindSerializerForType(typeof(RaftRpc)))
+            throw new ArgumentException(
+                $"No {type.Name} travels as a message, so nothing would match. Use an RPC such as AppendEntries, or object.");
+    }
+
+    private bool Holds<T>(Predicate<T> where, T message)
+    {
+        try
+        {
+            return where(message);
+        }
+        catch (Exception e)
+        {
+            _mistake ??= new ScenarioException($"The condition 'where' on {typeof(T).Name} threw {Show(e)}.", e);
+            return false;
+        }
     }
 
     private HashSet<string>? NamesOf(string? machines) => machines is null ? null : [.. Machines(machines).Select(m => m.Name)];

@@ -17,10 +17,14 @@ public sealed partial class SimulatedCluster
     /// </summary>
     /// <param name="machine">A node such as <c>n2</c>, or a client such as <c>c1</c>.</param>
     /// <param name="actor">The actor. It plays one machine.</param>
+    /// <exception cref="ArgumentException">The actor runs in another thread.</exception>
     public void Play(string machine, IActorRef actor)
     {
         using var turn = TakeTurn();
         var played = Machine(machine);
+        if (RunsInAnotherThread(actor))
+            throw new ArgumentException(
+                $"{actor.Path.Name} runs in another thread, so no verb could wait for it. Use a TestProbe or a TestActorRef.");
         if (_players.Find(player => player.Machine == played || player.Actor.Path.Equals(actor.Path)) is { } other)
             throw new ArgumentException($"{other.Actor.Path.Name} already plays {other.Machine}. Use one actor for one machine.");
         switch (played)
@@ -48,19 +52,31 @@ public sealed partial class SimulatedCluster
     /// <param name="node">The node, such as <c>n1</c>.</param>
     public IActorRef RefOf(string node)
     {
-        var receiver = Node(node);
+        var receiver = One(AnyNodes(node), node);
         return new PlayerRef(receiver, (message, sender) => SendAsPlayer(sender, receiver, message));
     }
+
+    /// <summary>A probe and a TestActorRef wrap their actors. This library does not reference the TestKit.</summary>
+    private static bool RunsInAnotherThread(IActorRef actor) => actor is ActorRefWithCell { Underlying: var cell }
+        && cell.System.Dispatchers.Lookup(cell.Props.Dispatcher).GetType().Name != "CallingThreadDispatcher";
 
     private void SendAsPlayer(IActorRef? sender, SimulatedNode receiver, object message)
     {
         // An actor that answers by itself does so within the verb that delivered the request, which goes on settling.
         var isWithinVerb = _turn.IsHeldByCurrentThread;
         using var turn = TakeTurn();
-        var player = _players.Find(player => player.Actor.Path.Equals(sender?.Path))
-            ?? throw new InvalidOperationException(
-                $"The sender of this {message.GetType().Name} plays no machine. Call Play with it first.");
-        player.Send(receiver, message);
+        try
+        {
+            var player = _players.Find(player => player.Actor.Path.Equals(sender?.Path))
+                ?? throw new InvalidOperationException(
+                    $"The sender of this {message.GetType().Name} plays no machine. Send it as the actor that Play was given.");
+            player.Send(receiver, message);
+        }
+        catch (Exception e) when (isWithinVerb && e is not ViolationException)
+        {
+            _mistake ??= new ScenarioException($"An actor has sent {receiver} an invalid reply. {e.Message}", e);
+        }
+
         if (!isWithinVerb) Settle();
     }
 }

@@ -11,7 +11,7 @@ public sealed partial class SimulatedCluster
     public SimulatedCluster Start(string? nodes = null)
     {
         using var turn = TakeTurn();
-        foreach (var node in nodes is null ? Group.Nodes.Where(n => !n.View.IsPlayed) : Nodes(nodes)) Start(node, "start");
+        foreach (var node in nodes is null ? Group.Nodes.Where(n => !n.View.IsPlayed) : Nodes(nodes)) node.Host.Start("start");
         foreach (var client in Group.Clients.Where(client => !_hasStarted && client.Divert is null)) client.Start();
         _hasStarted = true;
         Settle();
@@ -61,7 +61,7 @@ public sealed partial class SimulatedCluster
     {
         using var turn = TakeTurn();
         Crash(nodes);
-        foreach (var node in Nodes(nodes)) Start(node, "restart");
+        foreach (var node in Nodes(nodes)) node.Host.Start("restart");
         Settle();
     }
 
@@ -81,12 +81,6 @@ public sealed partial class SimulatedCluster
         using var turn = TakeTurn();
         foreach (var node in Nodes(nodes).Where(n => n.Process is not null)) Group.Loop.Resume(node.Process!);
         Settle();
-    }
-
-    private static void Start(SimulatedNode node, string why)
-    {
-        if (node.View.IsPlayed) throw new InvalidOperationException($"An actor plays {node}, so the real node can't start.");
-        node.Host.Start(why);
     }
 
     private static void Crash(SimulatedNode node, UnfinishedWrite unfinished)

@@ -118,7 +118,7 @@ public sealed partial class SimulatedCluster
     {
         var operation = new Operation(-1, request, Group.Loop.Steps, Group.Loop.Now);
         Group.Observer.OnInvoked(operation);
-        return new ScenarioRequest(this, operation);
+        return Track(operation);
     }
 
     internal static object MessageOf(Request request, long id) => request.Kind switch
@@ -127,6 +127,23 @@ public sealed partial class SimulatedCluster
             [new Proposal(id, request.Payload) { Origin = request.Key is { } key ? new KeyedCommand(key) : null }]),
         _ => new ClientQuery([new Query(id, request.Payload)], SimulatedClient.ConsistencyOf(request.Kind, hasLeases: true)),
     };
+
+    private ScenarioRequest Track(Operation operation)
+    {
+        _queries.RemoveAll(query => query.Outcome != OperationOutcome.UnderWay);
+        if (operation.Request.Kind != RequestType.Command) _queries.Add(operation);
+        return new ScenarioRequest(this, operation);
+    }
+
+    /// <summary>A state machine sees only the bytes of a query.</summary>
+    private void OnQueryThrew(ReadOnlyMemory<byte> bytes, Exception thrown)
+    {
+        foreach (var query in _queries)
+        {
+            if (query.Outcome == OperationOutcome.UnderWay && query.Request.Payload.Span.SequenceEqual(bytes.Span))
+                query.Thrown = thrown;
+        }
+    }
 
     private ScenarioRequest Query(string via, object? query, RequestType type, string text) =>
         Send(via, query is null ? new Request(type, default, text) : Request.Query(query) with { Kind = type });
@@ -137,7 +154,7 @@ public sealed partial class SimulatedCluster
         if (Machine(via) is not SimulatedClient client) return AskNode(Node(via), request);
         if (client.Divert is not null) throw new InvalidOperationException($"An actor plays {via}. Let it send the request.");
         if (client.IsWaiting) throw new InvalidOperationException($"{via} is still waiting for a response.");
-        return new ScenarioRequest(this, client.Invoke(request));
+        return Track(client.Invoke(request));
     }
 
     private ScenarioRequest AskNode(SimulatedNode node, Request request)

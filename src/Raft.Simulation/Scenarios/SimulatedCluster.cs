@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Nodes;
+using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Elections;
 using Raft.Simulation.Clusters;
@@ -51,6 +52,11 @@ public sealed partial class SimulatedCluster : IDisposable
     private readonly Dictionary<string, string> _halted = [];
     private readonly ElectionTimers _electionTimers;
     private readonly Lock _turn = new();
+    private readonly HashSet<IStateMachine> _stateMachines = new(ReferenceEqualityComparer.Instance);
+    private readonly List<Operation> _queries = [];
+
+    /// <summary>A mistake of the test that showed within an actor, where an exception is lost or blamed on a node.</summary>
+    private ScenarioException? _mistake;
     private bool _hasStarted;
     private bool _isDisposed;
 
@@ -70,7 +76,7 @@ public sealed partial class SimulatedCluster : IDisposable
         var world = new SimulatedWorld(seed, new WorldOptions(
             [SimulatedSettings.Of(nodes, options.Settings, options.Outsiders)],
             options.Clients,
-            () => new ScenarioWorkload(options.StateMachine),
+            () => new ScenarioWorkload(() => RequireNew(options.StateMachine())),
             ThinkTime: TimeSpan.FromTicks(1),
             MaxOperations: 0,
             new Latency(options.Latency, options.Latency),
@@ -78,6 +84,7 @@ public sealed partial class SimulatedCluster : IDisposable
             [.. StandardChecks.Create().Where(Applies)],
             HasOldJournals: options.HasOldJournals));
         Group = world.Groups[0];
+        Group.Observer.QueryThrew = OnQueryThrew;
         foreach (var node in Group.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
         world.IsLoaded = false;
         _electionTimers = new ElectionTimers(world.Loop) { AreHeld = !options.HasElectionTimers };
@@ -95,7 +102,7 @@ public sealed partial class SimulatedCluster : IDisposable
 
     /// <summary>Returns the names of all other nodes, in the form that verbs accept.</summary>
     /// <param name="nodes">The nodes, such as <c>n1</c>.</param>
-    public string Others(string nodes) => string.Join(' ', Group.Nodes.Except(Nodes(nodes)));
+    public string Others(string nodes) => string.Join(' ', Group.Nodes.Except(AnyNodes(nodes)));
 
     /// <summary>Ends the simulation. The cluster can't be used any more.</summary>
     public void Dispose()
@@ -112,7 +119,7 @@ public sealed partial class SimulatedCluster : IDisposable
     public void Run(TimeSpan time)
     {
         using var turn = TakeTurn();
-        Group.World.RunUntil(Group.Loop.Now + time);
+        RunUntil(time, () => false);
         Settle();
     }
 
@@ -124,7 +131,7 @@ public sealed partial class SimulatedCluster : IDisposable
     public void Settle()
     {
         using var turn = TakeTurn();
-        if (!Group.World.RunUntil(Group.Loop.Now + SettleTimeout, IsAtRest))
+        if (!RunUntil(SettleTimeout, IsAtRest))
             throw Failed("the cluster is expected to settle", $"it has not within {SettleTimeout.TotalSeconds} s");
     }
 
@@ -134,6 +141,7 @@ public sealed partial class SimulatedCluster : IDisposable
 
     /// <summary>Makes these nodes take a snapshot and drop the log entries that it replaces (Raft §7).</summary>
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
+    /// <exception cref="ViolationException">A state machine can't write its state.</exception>
     public void TakeSnapshot(string nodes) => TellNodes(nodes, Raft.Actors.Protocol.TakeSnapshot.Instance);
 
     /// <summary>Returns the trace so far, for the space-time diagram.</summary>
@@ -164,6 +172,30 @@ public sealed partial class SimulatedCluster : IDisposable
         return new Turn(_turn);
     }
 
+    /// <returns>Whether the condition holds in time.</returns>
+    private bool RunUntil(TimeSpan within, Func<bool> condition)
+    {
+        var holds = Group.World.RunUntil(Now + within, () => _mistake is not null || condition());
+        ThrowMistake();
+        return holds;
+    }
+
+    private void ThrowMistake()
+    {
+        if (_mistake is not { } mistake) return;
+        _mistake = null;
+        throw mistake;
+    }
+
+    private IStateMachine RequireNew(IStateMachine machine)
+    {
+        if (!_stateMachines.Add(machine))
+            _mistake ??= new ScenarioException(
+                $"StateMachine has returned the same {machine.GetType().Name} twice, so nodes would share their state. "
+                + "Create a new one in each call.");
+        return machine;
+    }
+
     private void TellNodes(string nodes, object message)
     {
         using var turn = TakeTurn();
@@ -189,17 +221,33 @@ public sealed partial class SimulatedCluster : IDisposable
 
     private Machine Machine(string name) =>
         Everybody.FirstOrDefault(m => m.Name == name)
-        ?? throw new ArgumentException($"There is no {name} in the cluster. It has {string.Join(", ", Everybody)}.");
+        ?? throw new ArgumentException(
+            $"There is no {name} in the cluster. It has {string.Join(", ", Everybody)}."
+            + (name.StartsWith('c') ? $" ScenarioOptions.Clients is {Group.Clients.Count}." : ""));
 
-    private SimulatedNode[] Nodes(string names) =>
+    /// <summary>Returns real nodes: only they have a process, a disk and a state.</summary>
+    private SimulatedNode[] Nodes(string names)
+    {
+        var nodes = AnyNodes(names);
+        return Array.Find(nodes, node => node.View.IsPlayed) is { } played
+            ? throw new InvalidOperationException(
+                $"An actor plays {played}, so it has no process, disk or state. Use the actor, or Isolate to silence it.")
+            : nodes;
+    }
+
+    private SimulatedNode[] AnyNodes(string names) =>
     [
         .. Names(names).Select(name => Machine(name) as SimulatedNode ?? throw new ArgumentException($"{name} is not a node.")),
     ];
 
-    private SimulatedNode Node(string name) =>
-        Nodes(name) is [var node] ? node : throw new ArgumentException($"'{name}' is not one node.");
+    private SimulatedNode Node(string name) => One(Nodes(name), name);
 
-    private static string[] Names(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    private static SimulatedNode One(SimulatedNode[] nodes, string name) =>
+        nodes is [var node] ? node : throw new ArgumentException($"'{name}' is not one node.");
+
+    private static string[] Names(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, ..] all
+        ? all
+        : throw new ArgumentException("The list of names is empty, so nothing would be done or checked. Name a machine.");
 
     private NodeState StateOf(string node) => Node(node).View.State;
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Raft.Actors.StateMachines;
 
@@ -46,15 +47,26 @@ internal class MachineCodec
         }
     }
 
-    /// <summary>Returns the bytes that the state machine writes for a result or an answer.</summary>
-    /// <exception cref="ArgumentException">It has no such results.</exception>
-    public ReadOnlyMemory<byte> EncodeResult(RequestType kind, object result) => Raw(result) ?? WriteResult(kind, result);
+    /// <summary>Returns whether a result or an answer has the bytes or the value of the expected one.</summary>
+    /// <param name="kind">The type of the request.</param>
+    /// <param name="result">What the state machine wrote.</param>
+    /// <param name="expected">The value of the test.</param>
+    /// <param name="text">That value for a message.</param>
+    /// <exception cref="ArgumentException">The state machine has no such results.</exception>
+    public virtual bool IsResult(RequestType kind, ReadOnlyMemory<byte> result, object? expected, out string text)
+    {
+        if (expected is null)
+            throw new ArgumentException($"The results of {_name} are bytes, and never null. To accept any, use ExpectDone().");
+        var bytes = Raw(expected) ?? throw Untyped(expected.GetType());
+        text = Encoding.UTF8.GetString(bytes.Span);
+        return bytes.Span.SequenceEqual(result.Span);
+    }
 
-    public virtual T ReadResult<T>(ReadOnlyMemory<byte> result) => throw Untyped(typeof(T));
+    /// <summary>Reads a result or an answer as the state machine's own type, and casts it.</summary>
+    /// <exception cref="InvalidCastException">It is no <typeparamref name="T"/>.</exception>
+    public virtual T ReadResult<T>(RequestType kind, ReadOnlyMemory<byte> result) => throw Untyped(typeof(T));
 
     protected virtual ReadOnlyMemory<byte> Write(RequestType kind, object value) => throw Untyped(value.GetType());
-
-    protected virtual ReadOnlyMemory<byte> WriteResult(RequestType kind, object value) => throw Untyped(value.GetType());
 
     protected virtual void Read(RequestType kind, ReadOnlyMemory<byte> bytes)
     {
@@ -67,6 +79,8 @@ internal class MachineCodec
         _ => default(ReadOnlyMemory<byte>?),
     };
 
+    private static string NameOf(Type type) => Nullable.GetUnderlyingType(type) is { } plain ? $"{plain.Name}?" : type.Name;
+
     private ArgumentException Untyped(Type type) =>
         new($"{_name} is no RaftStateMachine, so it has no codec for {type.Name}. Use text or bytes.");
 
@@ -77,13 +91,14 @@ internal class MachineCodec
 
         public override bool IsTyped => true;
 
-        public override T ReadResult<T>(ReadOnlyMemory<byte> result) => _codec.Read<T>(result, ReadAs.Extensible);
+        public override bool IsResult(RequestType kind, ReadOnlyMemory<byte> result, object? expected, out string text) =>
+            kind == RequestType.Command ? Is<TResult>(result, expected, out text) : Is<TAnswer>(result, expected, out text);
+
+        public override T ReadResult<T>(RequestType kind, ReadOnlyMemory<byte> result) =>
+            kind == RequestType.Command ? Cast<TResult, T>(result) : Cast<TAnswer, T>(result);
 
         protected override ReadOnlyMemory<byte> Write(RequestType kind, object value) =>
-            kind == RequestType.Command ? WriteAs<TCommand>(value) : WriteAs<TQuery>(value);
-
-        protected override ReadOnlyMemory<byte> WriteResult(RequestType kind, object value) =>
-            kind == RequestType.Command ? WriteAs<TResult>(value) : WriteAs<TAnswer>(value);
+            kind == RequestType.Command ? BytesOf(As<TCommand>(value)) : BytesOf(As<TQuery>(value));
 
         protected override void Read(RequestType kind, ReadOnlyMemory<byte> bytes)
         {
@@ -91,13 +106,72 @@ internal class MachineCodec
             else if (_codec.Read<TCommand>(bytes, ReadAs.Request) is null) throw new FormatException("A command can't be null.");
         }
 
-        private ReadOnlyMemory<byte> WriteAs<T>(object value)
+        /// <summary>JSON would read a result as any type with the same members, such as a sibling.</summary>
+        private T Cast<TOwn, T>(ReadOnlyMemory<byte> result) => _codec.Read<TOwn>(result, ReadAs.Extensible) switch
+        {
+            T typed => typed,
+            null when typeof(T).IsAssignableFrom(typeof(TOwn)) => default!,
+            var other => throw new InvalidCastException(
+                $"The result is {(other is null ? "null" : $"of type {other.GetType().Name}")}, not {NameOf(typeof(T))}."),
+        };
+
+        private bool Is<T>(ReadOnlyMemory<byte> result, object? expected, out string text)
+        {
+            var isReadable = TryRead(result, ReadAs.Extensible, out T actual);
+            if (expected is null)
+            {
+                text = "null";
+                return isReadable && actual is null;
+            }
+
+            T value;
+            if (Raw(expected) is { } raw)
+            {
+                text = Encoding.UTF8.GetString(raw.Span);
+                if (raw.Span.SequenceEqual(result.Span)) return true;
+                if (!TryRead(raw, ReadAs.Request, out value)) return false;
+            }
+            else
+            {
+                value = As<T>(expected);
+                text = Encoding.UTF8.GetString(BytesOf(value).Span);
+            }
+
+            // A record with a list equals no other one, and equal values such as 5 and 5.0 have different bytes.
+            return _codec.WriteChecked(value, out _).Span.SequenceEqual(result.Span)
+                || (isReadable && EqualityComparer<T>.Default.Equals(value, actual));
+        }
+
+        private bool TryRead<T>(ReadOnlyMemory<byte> bytes, ReadAs purpose, out T value)
+        {
+            try
+            {
+                value = _codec.Read<T>(bytes, purpose);
+                return true;
+            }
+            catch (Exception)
+            {
+                // The user's codec and types may throw anything.
+                value = default!;
+                return false;
+            }
+        }
+
+        private T As<T>(object value)
         {
             // The compiler would widen a literal such as 5, if it knew the type.
-            if (value is int number && value is not T && (long)number is T) value = (long)number;
-            if (value is not T typed)
-                throw new ArgumentException($"{value} is of type {value.GetType().Name}, but {_name} has {typeof(T).Name} here.");
-            var bytes = _codec.WriteChecked(typed, out var loss);
+            var type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
+            if (value is int && (type == typeof(long) || type == typeof(double) || type == typeof(decimal)))
+                value = Convert.ChangeType(value, type, CultureInfo.InvariantCulture);
+            return value is T typed
+                ? typed
+                : throw new ArgumentException(
+                    $"{value} is of type {value.GetType().Name}, but {_name} has {NameOf(typeof(T))} here.");
+        }
+
+        private ReadOnlyMemory<byte> BytesOf<T>(T value)
+        {
+            var bytes = _codec.WriteChecked(value, out var loss);
             return loss is null ? bytes : throw new ArgumentException(loss);
         }
     }

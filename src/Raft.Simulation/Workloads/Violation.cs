@@ -12,10 +12,18 @@ public sealed record Violation(string Check, string Source, string Fact, string 
 }
 
 /// <summary>Ends a run that violated a property.</summary>
-/// <param name="violation">The violation.</param>
-public sealed class ViolationException(Violation violation)
-    : Exception(violation.ToString())
+public sealed class ViolationException : Exception
 {
+    /// <summary>Creates the exception.</summary>
+    /// <param name="violation">The violation.</param>
+    public ViolationException(Violation violation)
+        : this(violation, cause: null)
+    {
+    }
+
+    internal ViolationException(Violation violation, Exception? cause)
+        : base(violation.ToString(), cause) => Violation = violation;
+
     /// <summary>The violation.</summary>
-    public Violation Violation { get; } = violation;
+    public Violation Violation { get; }
 }

@@ -171,11 +171,15 @@ public sealed class Operation(int client, Request request, long invoked, TimeSpa
 
     internal MachineCodec? Codec { get; set; }
 
-    /// <summary>Reads <see cref="Result"/> with the codec of a typed state machine.</summary>
-    /// <typeparam name="T">The type of the state machine's results, or of its answers for a query.</typeparam>
+    /// <summary>What the state machine threw at this query; only a scenario notes it.</summary>
+    internal Exception? Thrown { get; set; }
+
+    /// <summary>Reads <see cref="Result"/> as the result or answer of a typed state machine, and casts it.</summary>
+    /// <typeparam name="T">The type that the result has.</typeparam>
+    /// <exception cref="InvalidCastException">It has another type.</exception>
     /// <exception cref="InvalidOperationException">The request was not done.</exception>
     public T ResultAs<T>() => Outcome == OperationOutcome.Done
-        ? Codec!.ReadResult<T>(Result)
+        ? Codec!.ReadResult<T>(Request.Kind, Result)
         : throw new InvalidOperationException($"{this} has no result. Look at its Outcome first.");
 
     /// <inheritdoc/>

@@ -62,6 +62,18 @@ public sealed class SimulatedClusterTests
     public void A_cluster_has_one_to_nine_nodes(int nodes) =>
         Assert.Throws<ArgumentException>(() => new SimulatedCluster(nodes));
 
+    [Fact]
+    public void A_request_straight_to_a_node_that_crashes_stays_under_way()
+    {
+        using var cluster = new SimulatedCluster().Start();
+        cluster.Elect("n1");
+        cluster.Isolate("n1");
+        var request = cluster.Propose("n1", "a");
+        cluster.Restart("n1");
+        cluster.Run(TimeSpan.FromSeconds(60));
+        request.ExpectUnderWay();
+    }
+
     /// <summary>A command without a session counts as a new one each time it arrives.</summary>
     [Fact]
     public void A_clients_request_may_arrive_twice()

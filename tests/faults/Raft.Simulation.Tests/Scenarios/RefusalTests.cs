@@ -1,0 +1,193 @@
+using Akka.Actor;
+using Akka.TestKit;
+using Akka.TestKit.Xunit2;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Simulation.Scenarios;
+using Raft.Simulation.Workloads;
+using Xunit;
+
+namespace Raft.Simulation.Tests.Scenarios;
+
+/// <summary>A verb refuses what it can't carry out or check, and a failure names the user's code that caused it.</summary>
+public sealed class RefusalTests : TestKit
+{
+    public static TheoryData<string, Action<SimulatedCluster>> Arguments => new()
+    {
+        { "list of names is empty", c => c.ExpectTerm(c.Others("n1 n2 n3"), 99) },
+        { "list of names is empty", c => c.ExpectApplied("", "a") },
+        { "list of names is empty", c => c.Drop<object>(to: "") },
+        { "list of names is empty", c => c.Crash(" ") },
+        { "No Book travels", c => c.Drop<Book>() },
+        { "No Request travels", c => c.Hold<Request>() },
+        { "No CommandApplied travels", c => c.Sent<CommandApplied>() },
+        { "No String travels", c => c.Held<string>() },
+        { "'b' in the log '1:a b' is no term", c => c.ExpectLog("n1", "1:a b") },
+        { "'b' in the log '1:a b' is no term", _ => Rpc.AppendEntries(term: 1, entries: "1:a b") },
+        { "ScenarioOptions.Clients is 2", c => c.Propose("c3", "a") },
+    };
+
+    public static TheoryData<Action<SimulatedCluster>> Expectations =>
+    [
+        c => c.ExpectNoLeader(),
+        c => c.ExpectDown("n1"),
+        c => c.ExpectOnDisk("n1", ""),
+        c => c.Propose("n1", "a").ExpectUnderWay(),
+        c => c.Sent<object>(),
+    ];
+
+    public static TheoryData<Action<SimulatedCluster>> VerbsOfRealNodes =>
+    [
+        c => c.Crash("n1 n2"),
+        c => c.Pause("n2"),
+        c => c.Restart("n2"),
+        c => c.HoldDisk("n2"),
+        c => c.ExpectDown("n2"),
+        c => c.ExpectOnDisk("n2", ""),
+        c => c.ExpectNoLeader("n2"),
+        c => c.Propose("n2", "a"),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Arguments))]
+    public void An_argument_that_can_match_nothing_is_refused(string why, Action<SimulatedCluster> verb)
+    {
+        using var cluster = new SimulatedCluster().Start();
+        Fails<ArgumentException>(why, () => verb(cluster));
+    }
+
+    [Theory]
+    [MemberData(nameof(Expectations))]
+    public void Nothing_can_be_expected_before_the_start(Action<SimulatedCluster> expect)
+    {
+        using var cluster = new SimulatedCluster();
+        Fails<InvalidOperationException>("Call Start first", () => expect(cluster));
+    }
+
+    [Theory]
+    [MemberData(nameof(VerbsOfRealNodes))]
+    public void A_played_node_has_no_process_and_no_disk(Action<SimulatedCluster> verb)
+    {
+        using var cluster = new SimulatedCluster().Start();
+        cluster.Play("n2", CreateTestProbe());
+        Fails<InvalidOperationException>("An actor plays n2", () => verb(cluster));
+        cluster.ExpectTerm("n1", 0);
+    }
+
+    [Fact]
+    public void Only_an_actor_in_the_thread_of_the_verb_can_play()
+    {
+        using var cluster = new SimulatedCluster().Start("n1");
+        Fails<ArgumentException>("another thread", () => cluster.Play("n2", Sys.ActorOf<Voter>()));
+        cluster.Play("n2", ActorOfAsTestActorRef<Voter>());
+        cluster.Play("c1", CreateTestProbe().Ref);
+        cluster.Elect("n1");
+    }
+
+    [Theory]
+    [InlineData(true, "can't send String")]
+    [InlineData(false, "plays no machine")]
+    public void An_invalid_reply_of_an_auto_pilot_fails_the_verb(bool hasSender, string why)
+    {
+        using var cluster = new SimulatedCluster().Start();
+        var probe = CreateTestProbe();
+        cluster.Play("n2", probe);
+        probe.SetAutoPilot(new DelegateAutoPilot((sender, _) =>
+        {
+            sender.Tell("yes", hasSender ? probe : ActorRefs.NoSender);
+            return AutoPilot.KeepRunning;
+        }));
+        Fails<ScenarioException>(why, () => cluster.Campaign("n1"));
+    }
+
+    [Fact]
+    public void Nodes_cannot_share_a_state_machine()
+    {
+        var one = new Depot();
+        using var cluster = new SimulatedCluster(options: new() { StateMachine = () => one });
+        Fails<ScenarioException>("the same Depot twice", () => cluster.Start());
+    }
+
+    [Theory]
+    [InlineData("Apply", "no unexplained failure")]
+    [InlineData("TakeSnapshot", "states are writable")]
+    [InlineData("Restore", "no unexplained failure")]
+    public void An_exception_of_the_state_machine_is_the_cause_of_the_failure(string method, string why)
+    {
+        using var cluster = Led(method);
+        var failure = Fails<ViolationException>(why, () =>
+        {
+            cluster.Propose("n1", 1);
+            cluster.TakeSnapshot("n1");
+            cluster.Restart("n1");
+        });
+        Assert.Equal(method, Assert.IsType<NotSupportedException>(failure.InnerException).Message);
+    }
+
+    [Theory]
+    [InlineData("n1")]
+    [InlineData("c1")]
+    public void A_query_that_throws_is_neither_done_nor_unavailable(string via)
+    {
+        using var cluster = Led("Query");
+        var read = cluster.Read(via, 0);
+        Assert.IsType<NotSupportedException>(Fails<ScenarioException>("Query threw", read.ExpectUnavailable).InnerException);
+        Assert.IsType<NotSupportedException>(Fails<ScenarioException>("Query threw", read.ExpectDone).InnerException);
+        cluster.Read("n2", 0).ExpectUnavailable();
+    }
+
+    [Fact]
+    public void A_condition_that_throws_is_not_blamed_on_a_node()
+    {
+        using var cluster = Led(broken: "");
+        cluster.Drop<AppendEntries>(where: _ => throw new NotSupportedException());
+        var failure = Fails<ScenarioException>("'where' on AppendEntries threw", () => cluster.Heartbeat("n1"));
+        Assert.IsType<NotSupportedException>(failure.InnerException);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_run_fails_if_the_state_cannot_be_written(bool drawsLimits)
+    {
+        var options = new SimulationOptions
+        {
+            Nodes = 3,
+            Duration = TimeSpan.FromSeconds(2),
+            DrawLimits = drawsLimits,
+            Workload = () => new Unwritable(),
+        };
+        Assert.Equal("states are writable", new Simulator(options).Run(1).Violation?.Check);
+    }
+
+    private static SimulatedCluster Led(string broken)
+    {
+        var cluster = new SimulatedCluster(options: new() { StateMachine = () => new Depot(broken) }).Start();
+        cluster.Elect("n1");
+        return cluster;
+    }
+
+    private static T Fails<T>(string why, Action verb)
+        where T : Exception
+    {
+        var failure = Assert.Throws<T>(verb);
+        Assert.Contains(why, failure.Message, StringComparison.Ordinal);
+        return failure;
+    }
+
+    private sealed class Unwritable : Workload
+    {
+        public override IStateMachine CreateStateMachine() => new Depot(nameof(Depot.TakeSnapshot));
+
+        public override Request NextRequest(int client, Random random) => Request.Command(1);
+    }
+
+    private sealed class Voter : ReceiveActor
+    {
+        public Voter()
+        {
+            Receive<RequestPreVote>(request => Sender.Tell(request.Grant()));
+            Receive<RequestVote>(request => Sender.Tell(request.Grant()));
+        }
+    }
+}
