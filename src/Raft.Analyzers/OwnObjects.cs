@@ -28,11 +28,11 @@ internal static class OwnObjects
     }
 
     /// <summary>
-    /// A class of another library, whose method without a result can only change something. Locks hold no data, and collections
-    /// have their own rule.
+    /// A class of another library, whose method without a result can only change something. Locks and caches hold no data
+    /// that must last, and collections have their own rule.
     /// </summary>
     private static bool IsOpaque(ITypeSymbol type) => type.TypeKind == TypeKind.Class && !type.IsInSource()
-        && !type.IsCollection() && type.ContainingNamespace.Name is not ("Threading" or "Metrics");
+        && !type.IsCollection() && type.ContainingNamespace.Name is not ("Threading" or "Metrics" or "Memory");
 
     private static bool IsNew(CallGraph graph, IOperation value, int depth = 0) => value.Unconverted() switch
     {

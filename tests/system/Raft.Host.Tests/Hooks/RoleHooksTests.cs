@@ -132,7 +132,7 @@ public sealed class RoleHooksTests : IDisposable
             ["RAFT_HTTP"] = $"127.0.0.1:{ports + 1}",
             ["SCRIPT_LEADER_PATH"] = script,
             ["SCRIPT_FOLLOWER_PATH"] = script,
-        });
+        }, launcher: ["env", $"--default-signal={signal}"]);
 
         Assert.Equal(0, await node.SignalAsync(signal));
 
