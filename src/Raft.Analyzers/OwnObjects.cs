@@ -17,7 +17,7 @@ internal static class OwnObjects
             var (member, isChanged) = (field.Member().OriginalDefinition, false);
             var isOwn = member.ContainingType.InstanceConstructors.Append(member).SelectMany(graph.CodeOf).Any(
                 one => member.Is(ValueFlow.AssignedBy(one)?.OriginalDefinition) && IsNew(graph, one.ChildOperations.Last()));
-            if (!isOwn || member.Has("NotStored")) continue;
+            if (!isOwn || member.Has("NotStored") || IsTool(field.Type)) continue;
             var check = new QueryChangeCheck(graph, used => used.OriginalDefinition.Is(member), _ => isChanged = true);
             foreach (var command in commands) check.Visit(command);
             if (isChanged || (IsOpaque(field.Type) && graph.Reach(commands.SelectMany(graph.CodeOf), Operations.IsOnThis).Any(
@@ -27,12 +27,14 @@ internal static class OwnObjects
         }
     }
 
-    /// <summary>
-    /// A class of another library, whose method without a result can only change something. Locks and caches hold no data
-    /// that must last, and collections have their own rule.
-    /// </summary>
-    private static bool IsOpaque(ITypeSymbol type) => type.TypeKind == TypeKind.Class && !type.IsInSource()
-        && !type.IsCollection() && type.ContainingNamespace.Name is not ("Threading" or "Metrics" or "Memory");
+    /// <summary>Most classes of .NET, such as a serializer, a client or a lock, hold no data that must last.</summary>
+    private static bool IsTool(ITypeSymbol type) =>
+        type.ContainingNamespace?.ToDisplayString().Split('.')[0] is "System" or "Microsoft" && !type.IsCollection()
+        && type.Name is not ("PriorityQueue" or "XElement" or "XDocument" or "DataTable" or "MemoryStream" or "Lazy" or "Object");
+
+    /// <summary>A class of another library, whose method without a result can only change something.</summary>
+    private static bool IsOpaque(ITypeSymbol type) =>
+        type.TypeKind == TypeKind.Class && !type.IsInSource() && !type.IsCollection();
 
     private static bool IsNew(CallGraph graph, IOperation value, int depth = 0) => value.Unconverted() switch
     {

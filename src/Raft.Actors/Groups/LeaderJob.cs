@@ -102,7 +102,7 @@ internal sealed class LeaderJob(
 
         var overdue = $"{name} has not ended within {TimeToEnd.TotalSeconds} s of its cancellation, and can't begin again here.";
         log.Warning("{Problem} Make it observe its token, or raise raft.leader-work-timeout.", overdue);
-        jobs.Report(this, overdue);
+        jobs.Report(this, overdue, isStuck: true);
         running.Dispose();
         return await run.WaitAsync(Stop).ConfigureAwait(false);
     }

@@ -336,6 +336,9 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     /// <inheritdoc cref="IHeldGroup.HasCalls"/>
     internal bool HasCalls { get; private set; }
 
+    /// <summary>Ends the work of the leader in all groups of the process, because it is about to end.</summary>
+    internal Task EndAllWorkAsync() => RunningGroups.Of(_system).EndWorkAsync();
+
     /// <summary>Ends the work of the leader, because the ActorSystem is about to end.</summary>
     internal async Task EndWorkAsync()
     {

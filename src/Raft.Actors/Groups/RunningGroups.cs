@@ -74,7 +74,7 @@ internal sealed class RunningGroups : IExtension
         }
     }
 
-    private async Task<Done> EndWorkAsync()
+    public async Task<Done> EndWorkAsync()
     {
         await Task.WhenAll(_groups.Values.Select(group => group.EndWorkAsync())).ConfigureAwait(false);
         return Done.Instance;

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Network;
@@ -33,8 +35,34 @@ internal abstract class Player
 
     protected void Transmit(Endpoint from, Endpoint to, object message) => _process.RefTo(to).Tell(message, _process.RefTo(from));
 
-    protected void Tell(Machine from, object message) =>
-        Actor.Tell(message, from is SimulatedNode ? Cluster.RefOf(from.Name) : ActorRefs.NoSender);
+    /// <summary>
+    /// Akka.NET catches what the actor throws, and tells only its supervisor, in another thread. So this watches the exceptions
+    /// of its own thread, for one that has got as far as the actor's cell.
+    /// </summary>
+    protected void Tell(Machine from, object message)
+    {
+        var (thread, thrown) = (Environment.CurrentManagedThreadId, new List<Exception>());
+        void Watch(object? sender, FirstChanceExceptionEventArgs first)
+        {
+            if (Environment.CurrentManagedThreadId == thread) thrown.Add(first.Exception);
+        }
+
+        AppDomain.CurrentDomain.FirstChanceException += Watch;
+        try
+        {
+            Actor.Tell(message, from is SimulatedNode ? Cluster.RefOf(from.Name) : ActorRefs.NoSender);
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= Watch;
+        }
+
+        if (thrown.Find(HasLeftActor) is { } failure)
+            Cluster.OnMistake($"The actor that plays {Machine} threw at a {message.GetType().Name}. {failure.Message}", failure);
+    }
+
+    private static bool HasLeftActor(Exception thrown) =>
+        Array.Exists(new StackTrace(thrown).GetFrames(), frame => frame.GetMethod()?.DeclaringType == typeof(ActorCell));
 }
 
 /// <summary>A node, as the actors that play others see it.</summary>

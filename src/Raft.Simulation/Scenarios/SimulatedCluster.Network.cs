@@ -137,6 +137,8 @@ public sealed partial class SimulatedCluster
     {
         RequireTravels(typeof(T));
         var (senders, receivers) = (NamesOf(from), NamesOf(to));
+        if (senders is { Count: 1 } && receivers?.SetEquals(senders) == true)
+            throw new ArgumentException($"{from} sends nothing to itself, so nothing would match. Name another receiver.");
         return packet => packet.Message is T message
             && senders?.Contains(packet.From.Machine.Name) != false
             && receivers?.Contains(packet.To.Machine.Name) != false

@@ -56,6 +56,9 @@ public sealed partial class SimulatedCluster
         return new PlayerRef(receiver, (message, sender) => SendAsPlayer(sender, receiver, message));
     }
 
+    /// <summary>Fails the verb that is under way.</summary>
+    internal void OnMistake(string what, Exception cause) => _mistake ??= new ScenarioException(what, cause);
+
     /// <summary>A probe and a TestActorRef wrap their actors. This library does not reference the TestKit.</summary>
     private static bool RunsInAnotherThread(IActorRef actor) => actor is ActorRefWithCell { Underlying: var cell }
         && cell.System.Dispatchers.Lookup(cell.Props.Dispatcher).GetType().Name != "CallingThreadDispatcher";
@@ -74,7 +77,7 @@ public sealed partial class SimulatedCluster
         }
         catch (Exception e) when (isWithinVerb && e is not ViolationException)
         {
-            _mistake ??= new ScenarioException($"An actor has sent {receiver} an invalid reply. {e.Message}", e);
+            OnMistake($"An actor has sent {receiver} an invalid reply. {e.Message}", e);
         }
 
         if (!isWithinVerb) Settle();

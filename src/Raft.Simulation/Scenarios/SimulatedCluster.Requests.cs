@@ -23,6 +23,7 @@ public sealed partial class SimulatedCluster
     public IReadOnlyList<ScenarioRequest> ProposeAll(string node, params IReadOnlyList<object> commands)
     {
         using var turn = TakeTurn();
+        if (commands.Count == 0) throw new ArgumentException("There is no command to propose.");
         var requests = commands.Select(command => Ask(node, Request.Command(command))).ToArray();
         Settle();
         return requests;

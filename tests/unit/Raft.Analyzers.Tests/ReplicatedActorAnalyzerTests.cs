@@ -93,6 +93,8 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("readonly Defaults[] _given = [defaults]; public void Handle(Card card) => _given[0].Items = [];")]
     [InlineData("readonly Lazy<Defaults> _given = new(() => defaults); public void Handle(Card c) => _given.Value.Items = [];")]
     [InlineData("readonly System.Threading.Lock _own = new(); public void Handle(Card card) => _own.Exit();")]
+    [InlineData("readonly Random _own = new(); public void Handle(Card card) => _own.NextBytes(new byte[1]);")]
+    [InlineData("readonly System.Net.Http.HttpClient _own = new(); public void Handle(Card card) => _own.Timeout = default;")]
     public async Task One_that_is_only_read_is_marked_is_a_service_or_caches_for_a_query_is_not(string actor) =>
         Assert.Empty(await WarningsAsync("", $"{Sum} {actor}"));
 

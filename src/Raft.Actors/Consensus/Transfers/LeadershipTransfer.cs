@@ -41,9 +41,9 @@ internal sealed class LeadershipTransfer(RaftSettings settings, Func<bool> isUnf
     /// <summary>Whether commands wait, so that the target can catch up.</summary>
     public bool HoldsCommands => IsUnderWay && !AwaitsWork;
 
-    /// <summary>This node's leadership preference. A node that can't accept commands lets the others lead.</summary>
+    /// <summary>This node's leadership preference. A node that can't accept commands or work lets the others lead.</summary>
     public LeadershipPreference Preference =>
-        _isLeaving || settings.WhyReadOnly() is not null || isUnfit()
+        _isLeaving || settings.WhyReadOnly() is not null || isUnfit() || settings.Attached.Jobs?.IsStuck == true
             ? LeadershipPreference.Avoid
             : settings.LeadershipPreference;
 

@@ -8,8 +8,9 @@ internal sealed class LeaderJobs
 {
     private readonly Lock _lock = new();
     private readonly List<Job> _running = [];
-    private readonly List<(object Owner, string Text)> _failures = [];
+    private readonly List<(object Owner, string Text, bool IsStuck)> _failures = [];
     private volatile string? _alarm;
+    private volatile bool _isStuck;
     private bool _isClosed;
     private bool _isEnding;
 
@@ -18,6 +19,9 @@ internal sealed class LeaderJobs
 
     /// <summary>Names the jobs that fail, as sentences; null if none does.</summary>
     public string? Alarm => _alarm;
+
+    /// <summary>Whether a job ignores its cancellation, so that it could not begin again if the node led.</summary>
+    public bool IsStuck => _isStuck;
 
     /// <summary>Whether a job has begun and not ended.</summary>
     public bool AreRunning
@@ -84,12 +88,14 @@ internal sealed class LeaderJobs
     /// <summary>Says that a job fails, or with null that it no longer does.</summary>
     /// <param name="owner">Identifies the job.</param>
     /// <param name="failure">A sentence for everybody who may read the status, so without the application's data.</param>
-    public void Report(object owner, string? failure)
+    /// <param name="isStuck">Whether the failure is that the job does not end.</param>
+    public void Report(object owner, string? failure, bool isStuck = false)
     {
         lock (_lock)
         {
             _failures.RemoveAll(one => one.Owner.Equals(owner));
-            if (failure is not null) _failures.Add((owner, failure));
+            if (failure is not null) _failures.Add((owner, failure, isStuck));
+            _isStuck = _failures.Exists(one => one.IsStuck);
             _alarm = _failures.Count == 0 ? null : string.Join(' ', _failures.Select(one => one.Text).Distinct());
         }
     }

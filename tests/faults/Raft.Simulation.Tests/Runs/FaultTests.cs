@@ -1,5 +1,6 @@
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
+using Raft.Simulation.Workloads;
 using Xunit;
 
 namespace Raft.Simulation.Tests.Runs;
@@ -42,8 +43,10 @@ public sealed class FaultTests
         var options = new SimulationOptions { Faults = FaultOptions.All, Duration = TimeSpan.FromSeconds(60) };
         var bootstrapped = new Simulator(options with { BootstrapExpect = 3 }).Run(new SeedRange(1, 3));
         var peace = new Simulator(options with { Faults = FaultOptions.None }).Run(1);
+        var jobs = new Simulator(options with { Workload = () => new JobsWorkload() }).Run(new SeedRange(1, 3));
         var kinds = KindsOfAll.ToHashSet();
-        var checks = peace.Checks.Keys.Where(name => bootstrapped.Checks[name] + peace.Checks[name] == 0).ToHashSet();
+        var checks = peace.Checks.Keys.Where(name => bootstrapped.Checks[name] + peace.Checks[name] + jobs.Checks[name] == 0)
+            .ToHashSet();
 
         for (var seed = 1; seed <= 40 && kinds.Count + checks.Count > 0; seed++)
         {
@@ -53,7 +56,7 @@ public sealed class FaultTests
             checks.RemoveWhere(name => run.Checks[name] > 0);
         }
 
-        Assert.Empty(bootstrapped.Failures);
+        Assert.Empty(bootstrapped.Failures.Concat(jobs.Failures));
         Assert.Null(peace.Violation);
         Assert.Empty(kinds);
         Assert.Empty(checks);

@@ -101,6 +101,34 @@ public sealed class RefusalTests : TestKit
     }
 
     [Fact]
+    public void A_failed_assertion_of_a_playing_actor_fails_the_verb_unless_the_actor_catches_it()
+    {
+        using var cluster = new SimulatedCluster().Start();
+        var (probe, catches) = (CreateTestProbe(), true);
+        cluster.Play("n2", probe);
+        probe.SetAutoPilot(new DelegateAutoPilot((_, _) =>
+        {
+            if (catches) Assert.NotNull(Record.Exception(() => Assert.Fail("caught")));
+            else Assert.Fail("too many entries");
+            return AutoPilot.KeepRunning;
+        }));
+        cluster.Elect("n1");
+
+        catches = false;
+
+        Fails<ScenarioException>("too many entries", () => cluster.Heartbeat("n1"));
+    }
+
+    [Fact]
+    public void A_filter_for_messages_of_a_node_to_itself_and_an_empty_list_of_commands_are_refused()
+    {
+        using var cluster = new SimulatedCluster().Start();
+
+        Fails<ArgumentException>("nothing to itself", () => cluster.Drop<object>(from: "n1", to: "n1"));
+        Fails<ArgumentException>("no command", () => cluster.ProposeAll("n1"));
+    }
+
+    [Fact]
     public void Nodes_cannot_share_a_state_machine()
     {
         var one = new Depot();

@@ -47,6 +47,33 @@ public sealed class LeaderServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stop_of_the_host_cancels_all_of_them_together()
+    {
+        var (begun, cancelled, ended) = (0, 0, 0);
+        var (bothBegun, bothCancelled) = (new TaskCompletionSource(), new TaskCompletionSource());
+        async Task WorkAsync(IRaftClient<Seats> seats, CancellationToken token)
+        {
+            token.Register(() => _ = Interlocked.Increment(ref cancelled) == 2 && bothCancelled.TrySetResult());
+            if (Interlocked.Increment(ref begun) == 2) bothBegun.SetResult();
+            await bothCancelled.Task;
+            Interlocked.Increment(ref ended);
+        }
+
+        var builder = Service.Builder(_root, "Production", "LeaderWorkTimeout=1h");
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);
+        builder.UseRaft(raft => raft.AddStateMachine<Seats>("seats"));
+        IHostedService New(IServiceProvider all) =>
+            new Invoices(all.GetRequiredService<RaftGroup>(), all.GetRequiredService<IRaftClient<Seats>>(), WorkAsync);
+        builder.Services.AddSingleton(New).AddSingleton(New);
+        var service = await Service.StartAsync(builder.Build());
+        await bothBegun.Task.WaitAsync(Patience);
+
+        await service.DisposeAsync().AsTask().WaitAsync(Patience);
+
+        Assert.Equal(2, ended);
+    }
+
+    [Fact]
     public async Task In_a_service_with_several_groups_the_error_says_how_to_name_one()
     {
         await using var service = await Service.StartAsync(_root, raft => raft.AddStateMachine<Seats>("seats").AddLocks());

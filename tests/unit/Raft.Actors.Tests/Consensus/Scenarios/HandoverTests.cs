@@ -103,6 +103,16 @@ public sealed class HandoverTests : RaftScenario
         Assert.Null(Status().LeaderWorkAlarm);
     }
 
+    [Fact]
+    public void A_node_avoids_the_leadership_while_its_job_can_not_begin_again()
+    {
+        Jobs.Report(this, "Invoices has not ended.", isStuck: true);
+        Assert.Equal(LeadershipPreference.Avoid, Status().Preference);
+
+        Jobs.Report(this, failure: null);
+        Assert.Equal(LeadershipPreference.Neutral, Status().Preference);
+    }
+
     private IDisposable Begin() => Assert.IsAssignableFrom<IDisposable>(Jobs.TryBegin(() => Interlocked.Increment(ref _stops)));
 
     private void Transfer()
