@@ -56,7 +56,10 @@ internal static class ApiLimits
     /// <summary>How often a client of <c>/api/changes</c> hears how far it is, if there are no changes.</summary>
     public static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>The timeout of a leadership transfer. A leader gives up after <c>raft.election-timeout-max</c>.</summary>
+    /// <summary>
+    /// The timeout of a leadership transfer, once the leader's work has ended. A leader gives up after
+    /// <c>raft.election-timeout-max</c>.
+    /// </summary>
     public static readonly TimeSpan TransferTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>

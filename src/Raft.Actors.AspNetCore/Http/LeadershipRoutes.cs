@@ -22,8 +22,9 @@ internal sealed class LeadershipRoutes(GroupChoice group)
         var target = To.ReadIfAny(body);
         try
         {
-            var done = await group.Of(request).TransferLeadershipAsync(target, ApiLimits.TransferTimeout, cancellationToken)
-                .ConfigureAwait(false);
+            var named = group.Of(request);
+            var timeout = named.Inspection.LeaderWorkTimeout + ApiLimits.TransferTimeout;
+            var done = await named.TransferLeadershipAsync(target, timeout, cancellationToken).ConfigureAwait(false);
             return RaftJson.Answer(TransferAnswer.Of(done), StatusCodes.Status202Accepted);
         }
         catch (NoAnswerException)

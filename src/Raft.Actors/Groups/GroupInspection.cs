@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
@@ -26,6 +27,10 @@ internal sealed class GroupInspection
 
     /// <inheritdoc cref="ProcessLimits"/>
     internal ProcessLimits Limits => ProcessLimits.Of(_system);
+
+    /// <summary>For how long a transfer may wait for the leader's work, by the settings of this process.</summary>
+    internal TimeSpan LeaderWorkTimeout =>
+        new SettingsReader(RaftConfig.ForGroup(_system.Settings.Config, Nodes.Group)).Duration("raft.leader-work-timeout");
 
     internal IReadOnlyList<LimitUse> NearlyFullLimits => Limits.NearlyFull();
 

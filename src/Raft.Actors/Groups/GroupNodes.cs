@@ -25,6 +25,8 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     /// <summary>The group whose diagnostics actors answer for the processes; null for this one.</summary>
     public GroupId? DiagnosedBy { get; init; }
 
+    public GroupId Group => group;
+
     private IEnumerable<RaftMember> Known => Includes is { } has ? directory.Known.Where(m => has(m.Id)) : directory.Known;
 
     private TimeSpan Now => system.Scheduler.MonotonicClock;

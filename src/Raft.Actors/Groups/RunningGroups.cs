@@ -74,6 +74,13 @@ internal sealed class RunningGroups : IExtension
         }
     }
 
+    /// <summary>The alarms of work whose replica has moved away, which therefore no node reports.</summary>
+    public IReadOnlyList<string> AlarmsWithoutNode()
+    {
+        lock (_lock)
+            return [.. _jobs.ExceptBy(_groups.Keys, one => one.Key).Select(one => one.Value.Jobs.Alarm).OfType<string>()];
+    }
+
     public async Task<Done> EndWorkAsync()
     {
         await Task.WhenAll(_groups.Values.Select(group => group.EndWorkAsync())).ConfigureAwait(false);

@@ -112,11 +112,12 @@ internal sealed class NodeApi : IDisposable
     /// <returns>The parsed response and its text.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
     public async Task<(T Answer, string Text)> WriteAsync<T>(
-        HttpMethod method, string path, HttpContent? content, string? idempotencyKey, CancellationToken cancellationToken)
+        HttpMethod method, string path, HttpContent? content, string? idempotencyKey, CancellationToken cancellationToken,
+        TimeSpan? timeout = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = content };
         if (idempotencyKey is not null) request.Headers.Add(ApiNames.IdempotencyKeyHeader, idempotencyKey);
-        using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        using var answer = await SendAsync(request, cancellationToken, timeout).ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         return (Parse<T>(text), text);
     }

@@ -120,8 +120,9 @@ internal static class RaftCommandLine
     private static async Task<int> InvokeAsync(
         ParseResult parsed, InvocationConfiguration configuration, CancellationToken cancellationToken)
     {
-        // It passes signals on to its command, which may take any time to end.
-        if (parsed.CommandResult.Command is LockCommand) configuration.ProcessTerminationTimeout = null;
+        // The one passes signals on to its command, which may take any time to end. The other has a limit of its own.
+        if (parsed.CommandResult.Command is LockCommand or { Name: NodeCommand.Name })
+            configuration.ProcessTerminationTimeout = null;
         try
         {
             return await parsed.InvokeAsync(configuration, cancellationToken).ConfigureAwait(false);

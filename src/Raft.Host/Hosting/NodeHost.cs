@@ -139,7 +139,7 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>Leaves the Akka cluster, stops the ActorSystem, and releases the data folder.</summary>
     public async ValueTask DisposeAsync()
     {
-        await ActorSystems.StopAsync(System).ConfigureAwait(false);
+        await ActorSystems.StopAsync(System, _group?.Settings.LeaderWorkTimeout ?? default).ConfigureAwait(false);
         Data.Dispose();
     }
 

@@ -38,6 +38,9 @@ internal sealed class RunningNode : IRunningSystem
     /// <summary>The options to restart the node.</summary>
     public NodeOptions Options => _node.Options with { NodeId = _node.Self.Id };
 
+    /// <summary>For how long a stop waits for the scripts.</summary>
+    public TimeSpan LeaderWorkTimeout => _node.Group.Settings.LeaderWorkTimeout;
+
     /// <summary>Starts the node.</summary>
     /// <param name="options">The configuration.</param>
     /// <param name="former">The state that earlier ActorSystems of this process left.</param>

@@ -65,7 +65,8 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     /// <param name="target">The new leader; empty to let the leader choose it.</param>
     public Task<string> TransferAsync(string target) => ShowAsync(async output =>
     {
-        var done = await group.TransferLeadershipAsync(NodeOf(target), ApiLimits.TransferTimeout).ConfigureAwait(false);
+        var timeout = group.Inspection.LeaderWorkTimeout + ApiLimits.TransferTimeout;
+        var done = await group.TransferLeadershipAsync(NodeOf(target), timeout).ConfigureAwait(false);
         TransferText.Write(output, TransferAnswer.Of(done));
     });
 

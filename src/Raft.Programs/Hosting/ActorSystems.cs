@@ -71,9 +71,11 @@ internal static class ActorSystems
     }
 
     /// <summary>Leaves the Akka cluster and stops the ActorSystem.</summary>
-    public static async Task StopAsync(ActorSystem system)
+    /// <param name="system">The ActorSystem.</param>
+    /// <param name="extra">Additional time, for the work of its leaders.</param>
+    public static async Task StopAsync(ActorSystem system, TimeSpan extra = default)
     {
         var stopped = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        await Task.WhenAny(stopped, Task.Delay(StopTimeout)).ConfigureAwait(false);
+        await Task.WhenAny(stopped, Task.Delay(StopTimeout + extra)).ConfigureAwait(false);
     }
 }

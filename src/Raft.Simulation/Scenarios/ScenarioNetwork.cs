@@ -9,6 +9,7 @@ internal sealed class ScenarioNetwork
     private readonly List<(Func<Packet, bool> Filter, Verdict Verdict)> _rules = [];
     private readonly List<Link> _cuts = [];
     private readonly List<Packet> _sent = [];
+    private readonly List<Packet> _lost = [];
 
     public ScenarioNetwork(SimulatedNetwork network)
     {
@@ -54,16 +55,20 @@ internal sealed class ScenarioNetwork
 
     public IReadOnlyList<T> Sent<T>(Func<Packet, bool> filter) => [.. _sent.Where(filter).Select(p => (T)p.Message)];
 
-    public void ForgetSent() => _sent.Clear();
+    public bool HasLost(Func<Packet, bool> filter) => _lost.Any(filter);
+
+    public void ForgetSent()
+    {
+        _sent.Clear();
+        _lost.Clear();
+    }
 
     private Verdict Judge(Packet packet)
     {
         _sent.Add(packet);
-        foreach (var (filter, verdict) in _rules)
-        {
-            if (filter(packet)) return verdict;
-        }
-
-        return Verdict.Pass;
+        var verdict = _rules.Where(rule => rule.Filter(packet)).Select(rule => rule.Verdict).FirstOrDefault(Verdict.Pass);
+        if (verdict == Verdict.Drop || (verdict == Verdict.Pass && _network[packet.From.Machine, packet.To.Machine].Cuts > 0))
+            _lost.Add(packet);
+        return verdict;
     }
 }

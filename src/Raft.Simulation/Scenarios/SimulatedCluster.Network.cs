@@ -120,6 +120,22 @@ public sealed partial class SimulatedCluster
         return _network.Sent<T>(Filter<T>(from, to, where: null));
     }
 
+    /// <summary>
+    /// Expects that <see cref="Drop"/> or a partition has cost a message, since the start or since <see cref="ForgetSent"/>.
+    /// </summary>
+    /// <typeparam name="T">The type of the message; <c>object</c> for any.</typeparam>
+    /// <param name="from">The senders; null for all.</param>
+    /// <param name="to">The receivers; null for all.</param>
+    /// <exception cref="ScenarioException">No such message was lost.</exception>
+    public void ExpectLost<T>(string? from = null, string? to = null)
+    {
+        using var turn = TakeTurn();
+        SettleToExpect();
+        if (!_network.HasLost(Filter<T>(from, to, where: null)))
+            throw Failed(
+                $"a {typeof(T).Name} from {from ?? "any machine"} to {to ?? "any machine"} is expected to be lost", "none was");
+    }
+
     /// <summary>Forgets the messages that <see cref="Sent"/> returns.</summary>
     public void ForgetSent()
     {

@@ -106,6 +106,7 @@ internal sealed class LeaderTransfer(
         {
             if (node.Now < _workDeadline) return false;
             node.Logger.Warning(LeaderJobs.Overdue(node.Settings));
+            Jobs.ReportOverdue(node.Settings.LeaderWorkTimeout);
         }
 
         recordTime();

@@ -67,6 +67,15 @@ internal sealed class LeaderJobs
         return false;
     }
 
+    /// <summary>The time limit of a transfer has passed: each job that runs counts as failing until it ends.</summary>
+    public void ReportOverdue(TimeSpan limit)
+    {
+        lock (_lock)
+        {
+            foreach (var job in _running) Report(job, $"Work for the leader has not ended within {limit.TotalSeconds} s.");
+        }
+    }
+
     /// <summary>The node was elected.</summary>
     public void Open()
     {
@@ -124,6 +133,7 @@ internal sealed class LeaderJobs
         public void Dispose()
         {
             lock (all._lock) all._running.Remove(this);
+            all.Report(this, failure: null);
             _ended.TrySetResult();
         }
     }

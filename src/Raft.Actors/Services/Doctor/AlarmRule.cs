@@ -18,6 +18,9 @@ internal static class AlarmRule
                 $"On {node.NodeId}: {node.LeaderWorkAlarm}",
                 $"The log of {node.NodeId} has the reason. A service that has thrown is retried. For a script, or a service that "
                 + "does not end, mend the cause and restart the node.");
+        foreach (var alarm in facts.OwnWorkAlarms)
+            yield return new Topic("leader work").Problem(
+                $"In this process, whose replica has moved away: {alarm}", "Make the work observe its token, and restart it.");
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
             yield return new Topic("space").About(node.NodeId).Problem(
                 node.SpaceAlarm!,

@@ -26,6 +26,9 @@ internal sealed record ClusterFacts(
     /// <summary>The nearly full limits of the process that collected the facts. A gateway has no diagnostics.</summary>
     public IReadOnlyList<LimitUse> OwnLimits { get; init; } = [];
 
+    /// <inheritdoc cref="RunningGroups.AlarmsWithoutNode"/>
+    public IReadOnlyList<string> OwnWorkAlarms { get; init; } = [];
+
     /// <summary>Whether the planner chooses the members, so that an operator can't change them.</summary>
     public bool IsPlaced { get; init; }
 

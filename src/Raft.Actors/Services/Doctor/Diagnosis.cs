@@ -62,6 +62,7 @@ internal static class Diagnosis
     {
         var first = await group.GetClusterAsync(StatusTimeout, cancellationToken).ConfigureAwait(false);
         var later = IsAnybodyBehind(first) ? LookAgainAsync(group, cancellationToken) : null;
+        var isPlaced = group is RaftGateway { IsPlaced: true } or RaftGroup { IsPlaced: true };
         return new ClusterFacts(
             group.Self,
             later is null ? first : await later.ConfigureAwait(false),
@@ -72,7 +73,8 @@ internal static class Diagnosis
         {
             Earlier = later is null ? [] : first,
             OwnLimits = group.Inspection.NearlyFullLimits,
-            IsPlaced = group is RaftGateway { IsPlaced: true } or RaftGroup { IsPlaced: true },
+            OwnWorkAlarms = isPlaced ? RunningGroups.Of(group.Inspection.System).AlarmsWithoutNode() : [],
+            IsPlaced = isPlaced,
         };
     }
 

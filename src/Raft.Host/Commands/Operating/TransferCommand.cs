@@ -13,14 +13,17 @@ internal static class TransferCommand
     {
         var target = TextOption.Argument("NODE", "The new leader. Default: the most up-to-date follower.");
         target.CompletionSources.Add(NodeNames.Complete);
+        var timeout = DurationArgument.Timeout("Wait this long for the answer, such as for slow scripts. Default: 15s.");
         var command = new ClientCommand(
             "transfer",
             "Transfer leadership to another node, without waiting for an election timeout and without losing a write.",
             "from, to and term")
         {
             target,
+            timeout,
         };
         return command.WithGroupOption().Does((call, cancellationToken) => call.PostAsync<TransferAnswer>(
-            "/api/leadership/transfer", new { to = call.Parsed.GetValue(target) }, TransferText.Write, cancellationToken));
+            "/api/leadership/transfer", new { to = call.Parsed.GetValue(target) }, TransferText.Write, cancellationToken,
+            call.Parsed.GetValue(timeout)));
     }
 }

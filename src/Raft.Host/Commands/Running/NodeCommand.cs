@@ -13,11 +13,16 @@ namespace Raft.Host.Commands.Running;
 /// <summary><c>raft node</c>: runs one node, configured by environment variables.</summary>
 internal static class NodeCommand
 {
+    public const string Name = "node";
+
+    /// <summary>The time for a stop, besides that for the leader's work. By default both fit into the 10 s of Docker.</summary>
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(6.5);
+
     /// <param name="environment">Returns the value of a variable; null if it is not set.</param>
     public static Command Create(Func<string, string?> environment)
     {
         var command = new Command(
-            "node",
+            Name,
             """
             Run one node, configured by environment variables:
             either
@@ -96,14 +101,19 @@ internal static class NodeCommand
         var options = NodeEnvironment.Read(environment);
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
-        await RestartLoop.RunAsync(
+        var workTime = TimeSpan.Zero;
+        var running = RestartLoop.RunAsync(
             async former =>
             {
                 var node = await RunningNode.StartAsync(options, former, RaftTools.Start);
-                options = node.Options;
+                (options, workTime) = (node.Options, node.LeaderWorkTimeout);
                 return node;
             },
             cancellationToken);
+        await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (await Task.WhenAny(running, Task.Delay(workTime + StopTime, CancellationToken.None)) != running)
+            throw new ProcessEndException($"The node has not stopped within {(workTime + StopTime).TotalSeconds} s.");
+        await running;
         return 0;
     }
 }

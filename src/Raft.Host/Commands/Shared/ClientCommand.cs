@@ -128,10 +128,12 @@ internal sealed record ClientCall(ParseResult Parsed, NodeApi Api, bool IsJson)
 
     /// <summary>Sends a POST request with a JSON body, and prints the response in the same way.</summary>
     /// <exception cref="CommandFailedException">The request failed.</exception>
-    public async Task PostAsync<T>(string path, object body, Action<TextWriter, T> write, CancellationToken cancellationToken)
+    public async Task PostAsync<T>(
+        string path, object body, Action<TextWriter, T> write, CancellationToken cancellationToken, TimeSpan? timeout = null)
     {
         var (answer, text) = await Api.WriteAsync<T>(
-            HttpMethod.Post, path, JsonContent.Create(body), idempotencyKey: null, cancellationToken).ConfigureAwait(false);
+            HttpMethod.Post, path, JsonContent.Create(body), idempotencyKey: null, cancellationToken, timeout)
+            .ConfigureAwait(false);
         await PrintAsync(answer, text, write).ConfigureAwait(false);
     }
 

@@ -47,6 +47,22 @@ public sealed class DeliveryTests
         cluster.ExpectConverged();
     }
 
+    [Fact]
+    public void A_scenario_can_require_that_its_fault_has_cost_a_message()
+    {
+        using var cluster = Paper.Cluster(3, seed: 1).Start();
+        cluster.Elect("n1");
+        cluster.Drop<AppendEntries>(to: "n2");
+        cluster.PartitionOneWay("n3", "n1");
+        Assert.Throws<ScenarioException>(() => cluster.ExpectLost<object>());
+
+        cluster.Propose("n1", "a");
+
+        cluster.ExpectLost<AppendEntries>(to: "n2");
+        cluster.ExpectLost<object>(from: "n3");
+        Assert.Throws<ScenarioException>(() => cluster.ExpectLost<AppendEntries>(to: "n3"));
+    }
+
     /// <summary>Acknowledgements that overtake each other take nothing back: matchIndex only rises (Figure 2).</summary>
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]

@@ -140,6 +140,28 @@ public sealed class RoleHooksTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_stop_waits_for_a_follower_script_for_as_long_as_the_timeout_allows()
+    {
+        var ports = RaftProcess.FreePorts(2);
+        var lead = HookScript.Write(_folder, "lead", $"touch {Log}; echo done");
+        var follow = HookScript.Write(_folder, "follow", $"[ -f {Log} ] || exit 0; sleep 11; echo ended >> {Log}");
+        await using var node = await RaftProcess.StartAsync("RAFT_ON_LEADER: done", ["node"], new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = _folder.File("n1"),
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{ports}",
+            ["RAFT_HTTP"] = $"127.0.0.1:{ports + 1}",
+            ["RAFT_ON_LEADER"] = lead,
+            ["RAFT_ON_FOLLOWER"] = follow,
+            ["RAFT_LEADER_WORK_TIMEOUT"] = "1min",
+        });
+
+        Assert.Equal(0, await node.SignalAsync("TERM"));
+
+        Assert.Equal(["ended"], await File.ReadAllLinesAsync(Log));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_script_that_hangs_delays_neither_an_election_nor_a_write_and_ends_with_the_node()
     {
         int script;

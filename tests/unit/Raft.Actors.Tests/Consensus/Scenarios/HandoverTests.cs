@@ -60,6 +60,20 @@ public sealed class HandoverTests : RaftScenario
     }
 
     [Fact]
+    public void A_job_that_outlasts_the_time_limit_raises_an_alarm_until_it_ends()
+    {
+        var job = Begin();
+        Transfer();
+
+        Beat(times: 30);
+        Assert.Equal("Work for the leader has not ended within 3 s.", Status().LeaderWorkAlarm);
+        Assert.Single(Warnings());
+
+        job.Dispose();
+        Assert.Null(Status().LeaderWorkAlarm);
+    }
+
+    [Fact]
     public void No_job_begins_during_a_transfer()
     {
         Transfer();

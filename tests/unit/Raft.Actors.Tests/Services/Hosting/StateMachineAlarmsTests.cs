@@ -63,6 +63,26 @@ public sealed class StateMachineAlarmsTests
         await Task.WhenAll(n1.StopAsync(), n2.StopAsync(), n3.StopAsync());
     }
 
+    [Fact]
+    public async Task Stuck_work_of_a_group_without_a_node_in_the_process_is_a_problem()
+    {
+        var port = TestHost.FreePort();
+        using var host = TestHost.Build(akka => akka.WithRaft("texts", options =>
+        {
+            TestHost.OneNode(options, port);
+            options.StateMachine = () => new TextMachine();
+        }));
+        await host.StartAsync();
+        var running = RunningGroups.Of(GroupOf(host).Inspection.System);
+        running.JobsOf(GroupOf(host).Settings.Group).Report(this, "Mail is stuck.", isStuck: true);
+        running.JobsOf(new("moved")).Report(this, "Invoices is stuck.", isStuck: true);
+
+        var facts = new ClusterFacts(null, [], [], [], [], default) { OwnWorkAlarms = running.AlarmsWithoutNode() };
+
+        Assert.EndsWith("moved away: Invoices is stuck.", Assert.Single(AlarmRule.Check(facts)).What);
+        await host.StopAsync();
+    }
+
     private static RaftGroup GroupOf(IHost host) => host.Services.GetRequiredService<RaftGroups>().GetGroup();
 
     private static async Task<Finding[]> FindingsAsync(IHost host) =>
