@@ -97,6 +97,8 @@ internal sealed class PlayedNode(SimulatedCluster cluster, SimulatedNode node, I
                 return rpc.Term == _term;
             case AppendRejected:
                 return rpc.Term == _term;
+            case AppendEntries { Entries.Count: 0 } heartbeat:
+                return heartbeat.LeaderCommit <= to.State.CommitIndex;
             default:
                 return rpc is not (AppendEntries or InstallSnapshot);
         }

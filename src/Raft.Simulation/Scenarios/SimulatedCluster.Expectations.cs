@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
@@ -23,6 +24,7 @@ public sealed partial class SimulatedCluster
             n => n.Name != node && n.View.State is { IsRunning: true, Role: RaftRole.Leader } state && state.Term >= term);
         if (rival is not null)
             throw Failed($"{node} is expected to be the only leader", $"{rival} leads term {rival.View.State.Term}");
+        RequireNoPlayedLeader($"{node} is expected to be the only leader", term);
     }
 
     /// <summary>Expects none of these nodes to lead.</summary>
@@ -37,6 +39,8 @@ public sealed partial class SimulatedCluster
             if (node.View.State is { IsRunning: true, Role: RaftRole.Leader } state)
                 throw Failed($"{node} is expected not to lead", $"it leads term {state.Term}");
         }
+
+        if (nodes is null) RequireNoPlayedLeader("no node is expected to lead", Group.Nodes.Max(n => n.View.State.Term));
     }
 
     /// <summary>Expects these nodes to run in a role.</summary>
@@ -153,6 +157,7 @@ public sealed partial class SimulatedCluster
         foreach (var node in Nodes(nodes))
         {
             if (node.View.State.IsRunning) throw Failed($"{node} is expected to be down", "it runs");
+            _unnoticedHalts.Remove(node.Name);
         }
     }
 
@@ -172,8 +177,9 @@ public sealed partial class SimulatedCluster
     }
 
     /// <summary>
-    /// Expects all running nodes to have the same term and log, to have committed and applied all of it, and to follow one
-    /// leader.
+    /// Expects all running nodes to have the same term and log, to have committed and applied all of it, to have the same
+    /// state, and to follow one leader. A node that has halted must have been named in <see cref="ExpectHalted"/> or
+    /// <see cref="ExpectDown"/>.
     /// </summary>
     /// <exception cref="ScenarioException">The expectation fails.</exception>
     public void ExpectConverged()
@@ -181,6 +187,8 @@ public sealed partial class SimulatedCluster
         using var turn = TakeTurn();
         SettleToExpect();
         var running = Group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
+        if (Group.Nodes.Except(running).FirstOrDefault(n => _unnoticedHalts.Contains(n.Name)) is { } halted)
+            throw Failed($"{halted} is expected to run", $"it has halted: {_halted[halted.Name].TrimEnd('.')}");
         var leader = running.FirstOrDefault(n => n.View.State.Role == RaftRole.Leader)
             ?? throw Failed("one node is expected to lead", "none does");
         var state = leader.View.State;
@@ -194,6 +202,8 @@ public sealed partial class SimulatedCluster
             Require(node, "durable index", state.LastIndex, node.View.State.DurableIndex);
             Require(node, "applied commands", Applied(leader), Applied(node));
             if (!Codec.IsTyped && !HasTexts(node)) Require(node, "answer to an empty query", Answer(leader), Answer(node));
+            if (Codec.IsTyped && !Written(leader).Span.SequenceEqual(Written(node).Span))
+                throw Failed($"{node} is expected to have the state of {leader}", "it has another after the same commands");
         }
     }
 
@@ -220,6 +230,23 @@ public sealed partial class SimulatedCluster
     {
         RequireStarted();
         Settle();
+    }
+
+    private static ReadOnlyMemory<byte> Written(SimulatedNode node)
+    {
+        var state = new ArrayBufferWriter<byte>();
+        ((ObservedStateMachine)node.View.Machine!).Inner.TakeSnapshot(state);
+        return state.WrittenMemory;
+    }
+
+    /// <summary>A played node has no state, so it leads if a real one follows it.</summary>
+    private void RequireNoPlayedLeader(string expected, Term since)
+    {
+        foreach (var state in Group.Nodes.Select(n => n.View.State).Where(state => state.IsRunning && state.Term >= since))
+        {
+            if (Group.Nodes.FirstOrDefault(n => n.View.IsPlayed && n.View.Id == state.Leader) is { } played)
+                throw Failed(expected, $"the actor that plays {played} leads term {state.Term}");
+        }
     }
 
     private void RequireStarted()

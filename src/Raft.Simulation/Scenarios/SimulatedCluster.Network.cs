@@ -15,6 +15,8 @@ public sealed partial class SimulatedCluster
         if (sides.Length < 2 || sides.Any(string.IsNullOrWhiteSpace))
             throw new ArgumentException($"'{groups}' does not name the sides of a partition. Use a text such as 'n1 n2 | n3'.");
         var parts = sides.Select(Machines).ToArray();
+        if (parts.SelectMany(part => part).CountBy(one => one).FirstOrDefault(one => one.Value > 1).Key is { } twice)
+            throw new ArgumentException($"'{groups}' names {twice} twice. Put each machine on one side.");
         foreach (var part in parts) _network.Cut(part, parts.Where(other => other != part).SelectMany(other => other));
         Settle();
     }
@@ -88,6 +90,7 @@ public sealed partial class SimulatedCluster
         bool keep = false,
         bool reversed = false)
     {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(times);
         using var turn = TakeTurn();
         var delivered = _network.Deliver(Filter(from, to, where), times, keep, reversed);
         ThrowMistake();

@@ -50,6 +50,7 @@ public sealed partial class SimulatedCluster : IDisposable
     private readonly TraceRecorder _recorder = new();
     private readonly Listener _halts;
     private readonly Dictionary<string, string> _halted = [];
+    private readonly HashSet<string> _unnoticedHalts = [];
     private readonly ElectionTimers _electionTimers;
     private readonly Lock _turn = new();
     private readonly HashSet<IStateMachine> _stateMachines = new(ReferenceEqualityComparer.Instance);
@@ -92,7 +93,9 @@ public sealed partial class SimulatedCluster : IDisposable
         _network = new ScenarioNetwork(Group.Network);
         _halts = new Listener(Group.System, "halts", message =>
         {
-            if (message is NodeHalted halted) _halted[halted.Node.Value] = halted.Reason;
+            if (message is not NodeHalted halted) return;
+            _halted[halted.Node.Value] = halted.Reason;
+            _unnoticedHalts.Add(halted.Node.Value);
         });
         Group.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
     }
@@ -118,6 +121,7 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <param name="time">The duration.</param>
     public void Run(TimeSpan time)
     {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         using var turn = TakeTurn();
         RunUntil(time, () => false);
         Settle();

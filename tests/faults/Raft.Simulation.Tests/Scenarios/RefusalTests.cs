@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text.Json;
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit2;
@@ -24,6 +26,7 @@ public sealed class RefusalTests : TestKit
         { "No String travels", c => c.Held<string>() },
         { "'b' in the log '1:a b' is no term", c => c.ExpectLog("n1", "1:a b") },
         { "'b' in the log '1:a b' is no term", _ => Rpc.AppendEntries(term: 1, entries: "1:a b") },
+        { "names n2 twice", c => c.Partition("n1 n2 | n2 n3") },
         { "ScenarioOptions.Clients is 2", c => c.Propose("c3", "a") },
     };
 
@@ -129,6 +132,61 @@ public sealed class RefusalTests : TestKit
     }
 
     [Fact]
+    public void Time_cannot_go_back_and_a_message_cannot_be_delivered_zero_times()
+    {
+        using var cluster = new SimulatedCluster().Start();
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => cluster.Run(TimeSpan.FromSeconds(-1)));
+        Assert.Throws<ArgumentOutOfRangeException>(() => cluster.Deliver<object>(times: 0));
+    }
+
+    [Fact]
+    public void Nodes_with_different_states_have_not_converged_even_after_a_probe_has_led()
+    {
+        var salt = 0;
+        using var cluster = new SimulatedCluster(options: new() { StateMachine = () => new Salted(salt++, null) }).Start();
+        LeadAsProbe(cluster, entries: "1");
+        cluster.Elect("n1");
+        var proposal = cluster.Propose("n1", 1);
+        cluster.Heartbeat("n1");
+
+        Fails<ScenarioException>("to have the state of n1", cluster.ExpectConverged);
+        Fails<ScenarioException>("it gave null", () => proposal.ExpectDone<string>());
+    }
+
+    [Fact]
+    public void A_heartbeat_of_a_probe_makes_it_a_leader_and_ends_no_check()
+    {
+        var salt = 0;
+        using var cluster = new SimulatedCluster(options: new() { StateMachine = () => new Salted(0, $"{salt++}") }).Start();
+        LeadAsProbe(cluster, entries: "");
+
+        Fails<ScenarioException>("the actor that plays n3 leads term 1", () => cluster.ExpectNoLeader());
+        cluster.Elect("n1");
+        Assert.Throws<ViolationException>(() =>
+        {
+            cluster.Propose("n1", 1);
+            cluster.Heartbeat("n1");
+        });
+    }
+
+    [Fact]
+    public void A_cluster_with_a_halt_that_nobody_has_expected_has_not_converged()
+    {
+        using var cluster = new SimulatedCluster().Start();
+        cluster.Elect("n1");
+        cluster.Propose("n1", "a");
+        cluster.Crash("n3");
+        cluster.DamageJournal("n3", 1);
+        cluster.Start("n3");
+        cluster.Heartbeat("n1");
+
+        Fails<ScenarioException>("it has halted", cluster.ExpectConverged);
+        cluster.ExpectDown("n3");
+        cluster.ExpectConverged();
+    }
+
+    [Fact]
     public void Nodes_cannot_share_a_state_machine()
     {
         var one = new Depot();
@@ -217,5 +275,33 @@ public sealed class RefusalTests : TestKit
             Receive<RequestPreVote>(request => Sender.Tell(request.Grant()));
             Receive<RequestVote>(request => Sender.Tell(request.Grant()));
         }
+    }
+
+    private void LeadAsProbe(SimulatedCluster cluster, string entries)
+    {
+        var probe = CreateTestProbe();
+        cluster.Play("n3", probe);
+        cluster.Run(TimeSpan.FromSeconds(1));
+        probe.Send(cluster.RefOf("n1"), Rpc.AppendEntries(term: 1, entries: entries));
+    }
+
+    private sealed class Salted(int salt, string? result)
+        : RaftStateMachine<int, string?, int, int>(new JsonRaftCodec(JsonSerializerOptions.Default))
+    {
+        private int _sum;
+
+        protected override string? Unreadable => "";
+
+        protected override string? Apply(CommandContext context, int command)
+        {
+            _sum += salt;
+            return result;
+        }
+
+        protected override int Query(int query) => _sum;
+
+        public override void TakeSnapshot(IBufferWriter<byte> snapshot) => snapshot.Write([(byte)_sum]);
+
+        public override void Restore(ReadOnlySequence<byte> snapshot) => _sum = snapshot.FirstSpan[0];
     }
 }
