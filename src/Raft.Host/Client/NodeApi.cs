@@ -220,6 +220,7 @@ internal sealed class NodeApi : IDisposable
             IsUnavailable = status == StatusCodes.Status503ServiceUnavailable,
             IsBusy = problem.Title == ApiNames.NotPossibleNow,
             IsNotImplemented = status == StatusCodes.Status501NotImplemented,
+            IsForbidden = status == StatusCodes.Status403Forbidden,
             IsNotFound = status == StatusCodes.Status404NotFound,
             IsUnknownPath = status == StatusCodes.Status404NotFound
                 && (problem.Detail is null || problem.Title == ApiNames.UnknownPath),
@@ -346,6 +347,9 @@ internal sealed class CommandFailedException(string message, int exitCode = Exit
 
     /// <summary>Whether the node responded that something does not exist.</summary>
     public bool IsNotFound { get; init; }
+
+    /// <summary>Whether the token does not allow this.</summary>
+    public bool IsForbidden { get; init; }
 
     /// <summary>Whether the server can't do this, although another one may.</summary>
     public bool IsNotImplemented { get; init; }

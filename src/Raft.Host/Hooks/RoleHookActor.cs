@@ -21,6 +21,7 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
     private readonly RoleHookPlan _plan = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LeaderJobs _jobs;
+    private readonly TimeSpan _timeout;
     private IDisposable? _job;
     private IActorRef? _asker;
 
@@ -35,6 +36,8 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         _options = options;
         _group = group;
         _node = node;
+        _timeout = options.TimeoutBeside(
+            new SettingsReader(RaftConfig.ForGroup(Context.System.Settings.Config, group)).Duration("raft.leader-work-timeout"));
         _jobs = RunningGroups.Of(Context.System).JobsOf(group);
         Receive<RoleChanged>(changed => changed.Group == group && changed.Node == node, OnRoleChanged);
         Receive<Resign>(_ => OnResign());
@@ -121,7 +124,7 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         var (log, node) = (_log, _node);
         void Write(string line) => log.Info("{0} term {1}: {2}: {3}", node, hook.Term, hook.Variable, line);
         return Task.Run(async () => new Ended(
-            hook, await HookProcess.RunAsync(script, VariablesOf(hook), _options.Timeout, Write, stop).ConfigureAwait(false)));
+            hook, await HookProcess.RunAsync(script, VariablesOf(hook), _timeout, Write, stop).ConfigureAwait(false)));
     }
 
     private Dictionary<string, string> VariablesOf(RoleHook hook) => new()

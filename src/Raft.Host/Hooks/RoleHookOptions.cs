@@ -15,6 +15,7 @@ internal sealed record RoleHookOptions
 
     private const string TimeoutVariable = "RAFT_HOOK_TIMEOUT";
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     /// <summary>The script to run when the node becomes leader; null for none.</summary>
@@ -23,11 +24,14 @@ internal sealed record RoleHookOptions
     /// <summary>The script to run when the node becomes follower; null for none.</summary>
     public string? OnFollower { get; init; }
 
-    /// <summary>The maximum duration of a run.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
+    /// <summary>The maximum duration of a run; null for the default.</summary>
+    public TimeSpan? Timeout { get; init; }
 
     /// <summary>Whether there is a script to run.</summary>
     public bool IsEmpty => OnLeader is null && OnFollower is null;
+
+    /// <summary>Returns the maximum duration of a run. By default no script is killed while a transfer may wait for it.</summary>
+    public TimeSpan TimeoutBeside(TimeSpan leaderWork) => Timeout ?? (leaderWork > DefaultTimeout ? leaderWork : DefaultTimeout);
 
     /// <summary>Returns the script for a role; null for none.</summary>
     public string? ScriptOf(RaftRole role) => role == RaftRole.Leader ? OnLeader : OnFollower;

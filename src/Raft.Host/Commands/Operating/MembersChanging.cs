@@ -171,7 +171,10 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
         while (true)
         {
             var (members, text) = await LookAsync(cancellationToken).ConfigureAwait(false);
-            if (members is { Changing: false }) return IsDone(members) ? (members, text) : throw Cancelled();
+
+            // A leader that has removed itself leads until its work has ended.
+            var isLeaving = members?.Nodes.Any(n => n.NodeId == members.LeaderId && n.Membership != MembershipName.Voter) == true;
+            if (members is { Changing: false } && !isLeaving) return IsDone(members) ? (members, text) : throw Cancelled();
             var progress = members is null ? "" : MembersText.Progress(members, request.Node);
             if (progress.Length > 0 && progress != told)
             {

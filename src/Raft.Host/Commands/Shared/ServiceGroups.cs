@@ -11,14 +11,14 @@ internal static class ServiceGroups
 
     /// <summary>Returns the groups; null if the server has only one.</summary>
     /// <exception cref="CommandFailedException">The server can't be reached, or can't answer now.</exception>
-    public static async Task<GroupsAnswer?> FindAsync(NodeApi api, CancellationToken cancellationToken)
+    public static async Task<GroupsAnswer?> FindAsync(NodeApi api, CancellationToken cancellationToken, bool isNeeded = false)
     {
         try
         {
             var (found, _) = await api.GetAsync<GroupsAnswer>("/api/groups", cancellationToken).ConfigureAwait(false);
             return found.Groups is null ? null : found;
         }
-        catch (CommandFailedException e) when (e.ExitCode == ExitCode.Failed)
+        catch (CommandFailedException e) when (e.ExitCode == ExitCode.Failed && !(isNeeded && e.IsForbidden))
         {
             return null;
         }
@@ -28,7 +28,7 @@ internal static class ServiceGroups
     /// <exception cref="CommandFailedException">The server does not serve the group.</exception>
     public static async Task SelectAsync(NodeApi api, string group, CancellationToken cancellationToken)
     {
-        var found = await FindAsync(api, cancellationToken).ConfigureAwait(false)
+        var found = await FindAsync(api, cancellationToken, isNeeded: true).ConfigureAwait(false)
             ?? throw new CommandFailedException("this node lists no groups. Omit --group.");
         if (!found.AllGroups && found.DefaultGroup != group)
             throw new CommandFailedException($"this address does not serve the group {group}: {Remedy}.");

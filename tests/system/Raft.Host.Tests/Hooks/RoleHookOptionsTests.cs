@@ -21,7 +21,9 @@ public sealed class RoleHookOptionsTests : IDisposable
         var options = Read(("RAFT_ON_LEADER", script), ("RAFT_HOOK_TIMEOUT", "1500ms"));
 
         Assert.Equal(new RoleHookOptions { OnLeader = script, Timeout = TimeSpan.FromSeconds(1.5) }, options);
-        Assert.Equal(TimeSpan.FromSeconds(30), Read(("RAFT_ON_FOLLOWER", script)).Timeout);
+        var plain = Read(("RAFT_ON_FOLLOWER", script));
+        Assert.Equal(TimeSpan.FromSeconds(30), plain.TimeoutBeside(leaderWork: TimeSpan.FromSeconds(3)));
+        Assert.Equal(TimeSpan.FromMinutes(1), plain.TimeoutBeside(leaderWork: TimeSpan.FromMinutes(1)));
     }
 
     [Fact]
