@@ -31,8 +31,12 @@
           href: actors/search.md
         - name: Projections
           href: actors/projections.md
-        - name: Calls, messages and transactions
+        - name: Await another actor
           href: actors/calls.md
+        - name: Messages and effects
+          href: actors/messages.md
+        - name: Transactions
+          href: actors/transactions.md
         - name: Reminders and timers
           href: actors/reminders.md
         - name: Failed messages
@@ -207,6 +211,8 @@
       href: design/placement.md
     - name: State machines and actors
       href: design/actors.md
+    - name: Handlers that await
+      href: design/records.md
     - name: Stored values
       href: design/values.md
     - name: Shapes and migrations

@@ -52,8 +52,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public TimeSpan Time => Command.Time;
 
     /// <summary>
-    /// The date at which the handler started, by the clock of its process. It never goes back from one command to the next, even
-    /// on a new leader, unless a clock was wrong by more than an hour. A unit test can set it.
+    /// The date at which the handler started, by the clock of its process; once it has awaited a command, that of its first run.
+    /// It never goes back from one command to the next, except in such a retry, or if a clock was wrong by more than an hour. A
+    /// unit test can set it.
     /// </summary>
     public DateTimeOffset UtcNow
     {
@@ -92,6 +93,43 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     {
         var source = Draw();
         lock (source) return source.NewGuid();
+    }
+
+    /// <summary>
+    /// Gets a value from outside the actors, such as a price or the id of a charge. The value is stored with the next command
+    /// that the handler awaits, and from then on each run of the handler gets it without calling the function.
+    /// </summary>
+    /// <remarks>The function can't use the state, call actors or send anything. If it throws, nothing is stored.</remarks>
+    /// <typeparam name="T">The type of the value, which is serialized like a result.</typeparam>
+    /// <param name="name">Names the value in each run. A run can use a name again only after an exception.</param>
+    /// <param name="function">Gets the value.</param>
+    public Task<T> Once<T>(string name, Func<Task<T>> function)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentNullException.ThrowIfNull(function);
+        return Scope?.OnceAsync(name, function) ?? function();
+    }
+
+    /// <inheritdoc cref="Once{T}(string, Func{Task{T}})"/>
+    public Task<T> Once<T>(string name, Func<T> function)
+    {
+        ArgumentNullException.ThrowIfNull(function);
+        if (typeof(T) is { Namespace: "System.Threading.Tasks", Name: "ValueTask" or "ValueTask`1" })
+            throw new ActorDefinitionException("The function of Context.Once returns a ValueTask: write async () => await ….");
+        return Once(name, () => Task.FromResult(function()));
+    }
+
+    /// <summary>Does something outside the actors that later runs skip, as for a value.</summary>
+    /// <param name="name">Names the work in each run. A run can use a name again only after an exception.</param>
+    /// <param name="function">Does it.</param>
+    public Task Once(string name, Func<Task> function)
+    {
+        ArgumentNullException.ThrowIfNull(function);
+        return Once(name, async () =>
+        {
+            await function().ConfigureAwait(true);
+            return true;
+        });
     }
 
     /// <summary>
@@ -234,9 +272,6 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
-    /// <summary>Whether the handler has used ids or random numbers.</summary>
-    internal bool HasDrawn { get; private set; }
-
     internal RecordedActions Recorded => _actions;
 
     /// <summary>The handler that is running; null in a unit test, and before the version upgrade.</summary>
@@ -266,6 +301,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <exception cref="InvalidOperationException">The handler has ended.</exception>
     internal void Add(ActorAction action, bool isOneWayCall = false)
     {
+        OnceScope.Refuse(Scope, "sends or starts something");
         if (Scope is { IsQuery: true, IsActivating: true })
         {
             Scope.WantsTimers |= action is StartTimer;
@@ -284,11 +320,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         if (Scope is { IsEnded: true } || !_actions.TryAdd(recorded)) throw Ended();
     }
 
-    private CommandContext Draw()
-    {
-        HasDrawn = true;
-        return Command;
-    }
+    private CommandContext Draw() => OnceScope.Of(Scope)?.Source ?? Command;
 
     /// <summary>A timer outlives the object that has started it, so it can call only what each object has.</summary>
     private TimerMethod MethodOf(string timer, Delegate tick) =>
@@ -345,6 +377,9 @@ internal interface IHandlerScope
     /// <summary>Whether the activation for a query would have started a timer.</summary>
     bool WantsTimers { get; set; }
 
+    /// <summary>Whether it has begun an <see cref="OnceScope"/>.</summary>
+    bool UsesOnce { get; set; }
+
     /// <summary>Logs work outside the handlers of the group.</summary>
     Action<Exception> OnLateWork { get; }
 
@@ -383,6 +418,9 @@ internal interface IHandlerScope
     /// <param name="instead">What to do instead.</param>
     /// <exception cref="ActorDefinitionException">It runs in one.</exception>
     void RequireNoTransaction(string what, string instead);
+
+    /// <inheritdoc cref="ActorContext.Once{T}(string, Func{Task{T}})"/>
+    Task<T> OnceAsync<T>(string name, Func<Task<T>> function);
 
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();

@@ -83,9 +83,6 @@ internal static partial class ActorLog
     [LoggerMessage(101, LogLevel.Warning, "{Why} This is logged once.")]
     public static partial void FieldsReset(ILogger log, string why);
 
-    [LoggerMessage(102, LogLevel.Warning, "{Handler} of {Actor} ran again and {Why}. Check the data of its receivers.")]
-    public static partial void RunDiffers(ILogger log, string actor, string handler, string why);
-
     [LoggerMessage(
         130,
         LogLevel.Warning,

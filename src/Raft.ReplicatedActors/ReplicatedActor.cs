@@ -131,6 +131,8 @@ public abstract class ReplicatedActor
 
     internal abstract ReadOnlyMemory<byte> Save(IRaftCodec codec);
 
+    private protected void RequireNoOnce() => OnceScope.Refuse(_handler, "uses its state");
+
     /// <summary>Returns the exception for work outside the handlers, and logs the first one.</summary>
     private protected InvalidOperationException Late(string member)
     {
@@ -197,10 +199,15 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         get
         {
             HasUsedState = true;
+            RequireNoOnce();
             return IsLate ? ReadLate() : Own;
         }
 
-        set => (Own, Assignments) = IsLate ? throw Refusal() : (value, Assignments + 1);
+        set
+        {
+            RequireNoOnce();
+            (Own, Assignments) = IsLate ? throw Refusal() : (value, Assignments + 1);
+        }
     }
 
     private TState Own

@@ -93,7 +93,8 @@ public sealed class ActorSimulation
 
     /// <summary>
     /// Runs a test on a simulated node, in virtual time and on the calling thread. Messages and states are serialized and stored
-    /// as in a service. It throws what the test throws.
+    /// as in a service, and a handler that has awaited a command runs a second time, as after a failover. It throws what the test
+    /// throws.
     /// </summary>
     /// <example>
     /// <code>
@@ -108,7 +109,8 @@ public sealed class ActorSimulation
     /// </example>
     /// <param name="test">The test.</param>
     /// <exception cref="ScenarioException">
-    /// It has failed only under failovers, or after an exception of a handler; or a check of the simulation has failed.
+    /// It has failed only under failovers, or after an exception of a handler; a second run differs; or a check of the
+    /// simulation has failed.
     /// </exception>
     public void Test(Func<ActorTest, Task> test)
     {

@@ -27,13 +27,17 @@ internal sealed record FailedMessageAnswer(
     [property: Description("Why the last attempt failed.")] string Error,
     [property: Description("The command as the codec wrote it, by default JSON; null if it is not UTF-8.")] string? Content,
     [property: Description("The command in base64 if it is not UTF-8; otherwise null.")] byte[]? ContentBytes,
-    [property: Description("The sender as kind/name; null for a reminder, or if an earlier release sent it.")] string? Sender,
+    [property: Description("The sender as kind/name; null for a reminder or a caller's command.")] string? Sender,
     [property: Description("The name of the reminder; null for the message of an actor.")] string? Reminder,
     [property: Description("How often the handler has failed since the message was last resent.")] int Attempts,
     [property: Description("When the first attempt failed.")] DateTimeOffset FailedSince,
     [property: Description("Null if it waits for an operator, or is tried at once.")] DateTimeOffset? NextAttempt,
     [property: Description("The number of later messages of its sender that wait for it.")] int Behind)
 {
+    [Description("The first commands that its handler has awaited, with their outcomes; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Steps { get; init; }
+
     /// <summary>The statuses by their names in the API.</summary>
     public static IReadOnlyDictionary<string, FailedMessageStatus> Statuses { get; } =
         Enum.GetValues<FailedMessageStatus>().ToDictionary(NameOf, StringComparer.Ordinal);
@@ -55,7 +59,10 @@ internal sealed record FailedMessageAnswer(
             failed.Attempts,
             failed.FailedSince,
             failed.NextAttempt,
-            failed.Behind);
+            failed.Behind)
+        {
+            Steps = failed.Steps is [] ? null : failed.Steps,
+        };
     }
 
     private static string NameOf(FailedMessageStatus status) => status.ToString().ToLowerInvariant();

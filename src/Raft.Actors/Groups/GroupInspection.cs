@@ -28,9 +28,10 @@ internal sealed class GroupInspection
     /// <inheritdoc cref="ProcessLimits"/>
     internal ProcessLimits Limits => ProcessLimits.Of(_system);
 
-    /// <summary>For how long a transfer may wait for the leader's work, by the settings of this process.</summary>
+    /// <summary>For how long a transfer may wait for the leader's work and handlers, by the settings of this process.</summary>
     internal TimeSpan LeaderWorkTimeout =>
-        new SettingsReader(RaftConfig.ForGroup(_system.Settings.Config, Nodes.Group)).Duration("raft.leader-work-timeout");
+        new SettingsReader(RaftConfig.ForGroup(_system.Settings.Config, Nodes.Group)).Duration("raft.leader-work-timeout")
+        + RunningGroups.Of(_system).HandlerTime;
 
     internal IReadOnlyList<LimitUse> NearlyFullLimits => Limits.NearlyFull();
 

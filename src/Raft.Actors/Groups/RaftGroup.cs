@@ -214,7 +214,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
             TimeToEnd = Settings.LeaderWorkTimeout,
             Stop = cancellationToken,
         };
-        return RunUnderLeaseAsync(job.RunAsync, cancellationToken);
+        return RunningGroups.Of(_system).EndTogetherAsync(RunUnderLeaseAsync(job.RunAsync, cancellationToken), cancellationToken);
     }
 
     /// <summary>The same for the library's own work, which may itself ask for a transfer, so that none waits for it.</summary>
@@ -336,9 +336,6 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     /// <inheritdoc cref="IHeldGroup.HasCalls"/>
     internal bool HasCalls { get; private set; }
 
-    /// <summary>Ends the work of the leader in all groups of the process, because it is about to end.</summary>
-    internal Task EndAllWorkAsync() => RunningGroups.Of(_system).EndWorkAsync();
-
     /// <summary>Ends the work of the leader, because the ActorSystem is about to end.</summary>
     internal async Task EndWorkAsync()
     {
@@ -346,6 +343,9 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         if (!await jobs.EndAsync(() => Pause.ForAsync(Settings.LeaderWorkTimeout)).ConfigureAwait(false))
             Logging.GetLogger(_system, typeof(LeaderJob)).Warning(LeaderJobs.Overdue(Settings));
     }
+
+    /// <summary>Lets the leader's handlers end, for the same reason.</summary>
+    internal Task DrainHandlersAsync() => _start!.Settings.Attached.Jobs!.Handlers?.DrainAsync() ?? Task.CompletedTask;
 
     /// <summary>Transfers the leadership, if this process's node leads, because the ActorSystem is about to end.</summary>
     /// <remarks>Without an answer, the other nodes elect a leader when their election timeouts expire.</remarks>

@@ -30,7 +30,7 @@ internal sealed class RunningGroups : IExtension
         _shutdown = new Lazy<CoordinatedShutdown>(() =>
         {
             var shutdown = CoordinatedShutdown.Get(system);
-            shutdown.AddTask(WorkPhase, WorkPhase, EndWorkAsync);
+            shutdown.AddTask(WorkPhase, WorkPhase, EndWorkAndHandlersAsync);
             shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-transfer-leadership", TransferAllAsync);
             shutdown.AddTask(LastPhase, "raft-snapshots", () => SnapshotAllAsync(shutdown.Timeout(LastPhase) * Usable));
             return shutdown;
@@ -41,6 +41,12 @@ internal sealed class RunningGroups : IExtension
             foreach (var group in _groups.Values) group.Release();
         });
     }
+
+    /// <summary>Cancelled when the host of the ActorSystem begins to stop.</summary>
+    public CancellationToken HostStopping { get; set; }
+
+    /// <summary>For how long a leader lets its handlers end before a transfer, by the settings of this process.</summary>
+    public TimeSpan HandlerTime { get; set; }
 
     /// <summary>The groups of an ActorSystem.</summary>
     public static RunningGroups Of(ActorSystem system) => system.GetOrAdd(own => new RunningGroups(own));
@@ -81,9 +87,21 @@ internal sealed class RunningGroups : IExtension
             return [.. _jobs.ExceptBy(_groups.Keys, one => one.Key).Select(one => one.Value.Jobs.Alarm).OfType<string>()];
     }
 
-    public async Task<Done> EndWorkAsync()
+    /// <summary>A host stops its services one by one, so the first one's work ends that of all, within one time limit.</summary>
+    /// <param name="work">Work for the leader.</param>
+    /// <param name="stop">Ends it.</param>
+    public async Task EndTogetherAsync(Task work, CancellationToken stop)
     {
-        await Task.WhenAll(_groups.Values.Select(group => group.EndWorkAsync())).ConfigureAwait(false);
+        using var together = stop.Register(() => _ = HostStopping.IsCancellationRequested ? EndWorkAsync() : null);
+        await work.ConfigureAwait(false);
+    }
+
+    private Task EndWorkAsync() => Task.WhenAll(_groups.Values.Select(group => group.EndWorkAsync()));
+
+    private async Task<Done> EndWorkAndHandlersAsync()
+    {
+        await EndWorkAsync().ConfigureAwait(false);
+        await Task.WhenAll(_groups.Values.Select(group => group.DrainHandlersAsync())).ConfigureAwait(false);
         return Done.Instance;
     }
 

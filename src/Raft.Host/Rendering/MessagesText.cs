@@ -26,7 +26,7 @@ internal static class MessagesText
     private static void Write(TextWriter output, FailedMessageAnswer message)
     {
         void Line(string label, string text) => output.WriteLine($"  {label,-9}{Terminal.Printable(text)}");
-        var from = message.Reminder is { } reminder ? $"reminder {reminder}" : message.Sender ?? "an actor";
+        var from = message.Reminder is { } reminder ? $"reminder {reminder}" : message.Sender ?? "a caller";
         Terminal.WriteLine(
             output,
             Terminal.Printable($"{message.Kind} {message.Name}: {message.Message} from {from}"),
@@ -35,6 +35,7 @@ internal static class MessagesText
         Line("status", StatusOf(message));
         Line("error", message.Error);
         Line("content", Shortened(message.Content ?? Convert.ToHexStringLower(message.ContentBytes ?? [])));
+        foreach (var step in message.Steps ?? []) Line("awaited", step);
     }
 
     private static string StatusOf(FailedMessageAnswer message) =>

@@ -1,4 +1,4 @@
-using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Storage;
 

@@ -29,7 +29,8 @@ internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
     /// <summary>Returns the activation of an actor that gets work; null if too many others have some.</summary>
     /// <param name="key">The actor.</param>
     /// <param name="isAwaited">Whether a busy actor waits for the work. Such work has as much room again.</param>
-    public Activation? Wake(string key, bool isAwaited)
+    /// <param name="isBegun">Whether another leader has had room for the work, which must be finished.</param>
+    public Activation? Wake(string key, bool isAwaited, bool isBegun = false)
     {
         if (_all.TryGetValue(key, out var activation))
         {
@@ -37,7 +38,7 @@ internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
             return activation;
         }
 
-        if (Busy >= (isAwaited ? 2 * MaxBusy : MaxBusy)) return null;
+        if (!isBegun && Busy >= (isAwaited ? 2 * MaxBusy : MaxBusy)) return null;
         OnActivated?.Invoke(key);
         return _all[key] = new Activation(key);
     }

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
-using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Activations.Reminders;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -30,7 +31,20 @@ internal sealed class ActorJob(
     public Activation Activation => activation;
 
     /// <summary>The client's command; null if nobody waits for the decision.</summary>
-    public IPendingCommand? Command { get; init; }
+    public IPendingCommand? Command { get; set; }
+
+    /// <summary>The attempt that the job finishes without its sender; null if a sender or a date has brought it.</summary>
+    public RecordStart? Resumed { get; init; }
+
+    /// <summary>Whether it is the second run that a test asks for.</summary>
+    public bool IsRehearsal { get; set; }
+
+    /// <summary>The record of its handler, once the job is next; null if it can't have one.</summary>
+    public HandlerRecord? Record { get; set; }
+
+    /// <summary>Whether a leader may have begun the command, or an earlier attempt of it.</summary>
+    public bool MayHaveRun => IsRepeated || Retried is not null || Command is { HasKey: true } || Call.Identity.Length > 0
+        || !Call.FirstCallId.IsEmpty || Call.Awaited.Count > 0;
 
     /// <summary>The reminder with a date that brings the command; null if none does.</summary>
     public DatedReminder? Dated { get; init; }
@@ -88,6 +102,9 @@ internal sealed class ActorJob(
     /// <summary>How often its transaction has given way to each command, by that one's number.</summary>
     public ImmutableDictionary<long, int> GivenWay { get; set; } = ImmutableDictionary<long, int>.Empty;
 
+    /// <summary>The transaction to which its last run has given way, and for whose end it waits; null for none.</summary>
+    public Transaction? Winner { get; set; }
+
     /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
     public bool HasInnerChanges { get; set; }
 
@@ -97,29 +114,11 @@ internal sealed class ActorJob(
     /// <summary>The id of a message that can come twice; otherwise empty.</summary>
     public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
 
-    /// <summary>The content of a command that a handler awaits, which can come under another id too; otherwise empty.</summary>
-    public Guid Content => Call.Mark is { } mark ? ReceivedMessages.IdOf(mark.Content) : Guid.Empty;
-
     /// <summary>Names the command in each of its runs, on any leader. The ids of its calls derive from this.</summary>
     public string? Identity { get; set; }
 
-    /// <summary>The answers to queries that interrupted runs of this attempt have saved; null for none.</summary>
-    public List<AwaitedCall>? EarlierQueries { get; set; }
-
-    /// <summary>The ids under which the <see cref="QueryKeeper"/> has saved answers for this attempt; null for none.</summary>
-    public List<ByteString>? SavedParts { get; set; }
-
     /// <summary>The actor's slot. It runs the program's function.</summary>
     public int Slot => Catalog.SlotOf(Call.Kind, Call.Name);
-
-    /// <summary>
-    /// The identity that the command has had, or would have had, in the groups that its actor has left; or null.
-    /// </summary>
-    public string? FormerIdentity =>
-        Call.Identity.Length > 0 ? Call.Identity
-        : Command is { HasKey: true, Identity: { } own } && Host.NameOfGroup is { } nameOf
-            ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
-        : null;
 
     public TimeSpan Time { get; set; }
 
@@ -128,7 +127,7 @@ internal sealed class ActorJob(
     /// ids only when they are applied.
     /// </summary>
     public bool NeedsCommitted => Call.Reminder.Length > 0 || Retried is not null || (HasHandler && Handler.IsAsynchronous)
-        || (Timer is not null && activation.ChangesTimers);
+        || Resumed is not null || (Timer is not null && activation.ChangesTimers);
 
     /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
     public bool CanFollow =>
@@ -153,13 +152,20 @@ internal sealed class ActorJob(
     public ActorRecord? After { get; private set; }
 
     /// <summary>Whether the actor's next handler must wait until this job's decision is applied.</summary>
-    public bool MustSettle => Change.IsDeleted;
+    public bool MustSettle => Change.IsDeleted || Record is { Parts: > 0 };
 
     /// <summary>Once the job has ended: whether it is a tick that has left nothing for the log.</summary>
     public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
-        && Calls?.Close() is not { Count: > 0 } && (TimerChanges is null || activation.Unsettled == 0);
+        && Record is not { Parts: > 0 } && (TimerChanges is null || activation.Unsettled == 0);
 
     public override bool RecordsShapes => sequencer.RecordsShapes;
+
+    /// <summary>The step of its caller must not wait in memory while the handler works outside.</summary>
+    protected override Task OnWaiting(Task waiting)
+    {
+        if (Command is LocalCommand && Record?.HasSent != true) Scheduler.Turns.Post(Sequencer.Records.Flush);
+        return waiting;
+    }
 
     /// <summary>A message would be tried again and again, each time up to its first use of the state.</summary>
     protected override bool MayDelete =>
@@ -174,14 +180,14 @@ internal sealed class ActorJob(
             Seed = Identity is { } identity ? $"{identity} {Key}" : null,
         };
 
-    /// <summary>
-    /// All attempts of an awaited command have one identity. A run that a failover has interrupted leaves no journal, so only
-    /// their ids tell the receivers which of its calls they have had.
-    /// </summary>
+    /// <summary>All attempts of an awaited command have one identity, and a command keeps its own when its actor moves.</summary>
     public string NewIdentity() =>
-        !Call.FirstCallId.IsEmpty ? ReceivedMessages.IdOf(Call.FirstCallId).ToString()
+        Call.Identity.Length > 0 ? Call.Identity
+        : !Call.FirstCallId.IsEmpty ? ReceivedMessages.IdOf(Call.FirstCallId).ToString()
         : RepeatableId != Guid.Empty ? RepeatableId.ToString()
-        : FormerIdentity ?? Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
+        : Command is { HasKey: true, Identity: { } own } && Host.NameOfGroup is { } nameOf
+            ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
+        : Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
 
     /// <summary>Returns the next run of a command whose transaction has given way.</summary>
     public ActorJob Again() => new(sequencer, Scheduler, activation, Call, (Kind, Handler))
@@ -189,6 +195,8 @@ internal sealed class ActorJob(
         Number = Number,
         FirstLocks = FirstLocks,
         GivenWay = GivenWay,
+        Winner = Winner,
+        Resumed = Resumed,
         Command = Command,
         Dated = Dated,
         Timer = Timer,
@@ -239,7 +247,7 @@ internal sealed class ActorJob(
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
         var room = sequencer.MaxResultBytes - Catalog.Shapes.Results.TextFor(Call, Handler).Length;
-        if (result.Length > room && Command is not null && !IsDurable)
+        if (result.Length > room && (Command is not null || Resumed is not null) && !IsDurable)
             throw new ActorDefinitionException(
                 $"{Kind.Name}.{Signature} returns {result.Length} bytes, and a caller can get {room}, so it has changed nothing. "
                 + "Return less, or raise raft.max-append-bytes.");

@@ -1,9 +1,12 @@
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Cycles;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Activations.Reminders;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -42,8 +45,8 @@ internal sealed class CommandSequencer
         _writer = new DecisionWriter(store, leader);
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
-        Queries = new QueryKeeper(store.Calls, leader);
-        (Commands, IsDrill) = (new CommandKeeper(store, this, scheduler, leader, Wake), leader.Cluster.IsDrill());
+        (Records, Resumptions) = (new RecordKeeper(store, this, scheduler, leader), new Resumptions(store, this, scheduler));
+        (Drain, IsDrill) = (new HandlerDrain(scheduler, WakeAll), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         _locks = new TransactionLocks(scheduler, Wake);
         (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
@@ -64,9 +67,11 @@ internal sealed class CommandSequencer
 
     public OutboxLimits Outbox { get; }
 
-    public QueryKeeper Queries { get; }
+    public RecordKeeper Records { get; }
 
-    public CommandKeeper Commands { get; }
+    public Resumptions Resumptions { get; }
+
+    public HandlerDrain Drain { get; }
 
     /// <summary>Whether the cluster is a restored copy in which only callers run handlers.</summary>
     public bool IsDrill { get; }
@@ -83,6 +88,9 @@ internal sealed class CommandSequencer
     /// <summary>Whether the group has indexes and stored collections. Thread-safe.</summary>
     public bool KeepsRows => _store.Format >= Formats.Rows;
 
+    /// <summary>Whether handlers can await commands. Thread-safe.</summary>
+    public bool KeepsRecords => _store.Format >= Formats.Records;
+
     /// <summary>The largest result that fits a reply. Thread-safe.</summary>
     public int MaxResultBytes => _leader.MaxDecisionBytes;
 
@@ -98,10 +106,10 @@ internal sealed class CommandSequencer
 
     /// <summary>Appends a decision that no handler has made.</summary>
     /// <returns>Its number.</returns>
-    public long Append(Decision decision)
+    public long Append(Decision decision, IPendingCommand? command = null)
     {
         (decision.Term, decision.Number) = (Term.Value, NextNumber());
-        _writer.Append(decision, command: null);
+        _writer.Append(decision, command);
         return decision.Number;
     }
 
@@ -126,6 +134,7 @@ internal sealed class CommandSequencer
         InboxMessage? retried = null)
     {
         if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true || (IsDrill && command is null)) return null;
+        Resumptions.OnRepaired();
         var activation = Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var own = call.Type == OwnHandler.Importing.Name ? OwnHandler.Importing : timer?.Handler;
         var found = own is not null && _scheduler.Catalog.Find(call.Kind) is { } kind
@@ -143,11 +152,38 @@ internal sealed class CommandSequencer
             Version = _store.Version,
             UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
         };
+        if (Resumptions.Join(job) is not { } resumed) return Queue(job, isFirst: false);
+        if (activation.Running == resumed) Acknowledge(resumed);
+        return resumed;
+    }
+
+    /// <summary>Returns a job that finishes an attempt of a command; null if its actor is leaving.</summary>
+    public ActorJob? NewResumed(Call call, RecordStart start, DatedReminder? dated, InboxMessage? retried)
+    {
+        if (IsLeaving?.Invoke(call) == true) return null;
+        var activation = Activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true, isBegun: true)!;
+        var found = _scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
+        return new ActorJob(this, _scheduler, activation, call, found)
+        {
+            Resumed = start,
+            Identity = start.Identity,
+            Dated = dated,
+            Retried = retried,
+            IsRepeated = true,
+            Version = _store.Version,
+            UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
+        };
+    }
+
+    /// <summary>Puts a job into the queue of its actor.</summary>
+    public ActorJob Queue(ActorJob job, bool isFirst)
+    {
+        var activation = job.Activation;
         CrashLoopGuard.OnQueued(job);
-        _scheduler.Host.Hold.OnQueued(job);
-        activation.Waiting.Add(job);
+        if (isFirst) activation.Waiting.AddFirst(job);
+        else activation.Waiting.Add(job);
         Pump(activation);
-        if (call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
+        if (job.Call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
         return job;
     }
 
@@ -211,18 +247,22 @@ internal sealed class CommandSequencer
     /// <summary>A decision of this term has reached the state machine, or never will.</summary>
     /// <param name="number">The decision's number.</param>
     /// <param name="isApplied">Whether it has taken effect.</param>
-    public void OnSettled(long number, bool isApplied)
+    /// <param name="answer">What its caller gets.</param>
+    public void OnSettled(long number, bool isApplied, ReadOnlyMemory<byte> answer)
     {
-        Queries.OnSettled(number, isApplied);
-        Commands.OnSettled(number, isApplied);
+        Records.OnSettled(number, isApplied);
         if (_unsettled.Take(number) is not { } job) return;
+        if (job.Command is LocalCommand local) local.End(isApplied ? answer : default(ReadOnlyMemory<byte>?));
         _reminders.OnSettled(job, isApplied);
-        _scheduler.Host.Hold.Leave(job);
-        if (!isApplied) _writer.OnLost(job);
-        if (!isApplied && !job.IsIgnored) JobPicker.PreferCopyOf(job);
+        Drain.OnLeft(job);
+        if (!isApplied) Resumptions.Resume(job);
         if (isApplied) ActivationTimer.OnApplied(job);
         if (isApplied && job.Change.Rows is not null) job.After!.Value.Rows!.Overlay!.OnApplied();
-        if (isApplied && job.Change.Inbox?.Kept is { } kept) _scheduler.Host.OnKept(job.Call, kept);
+
+        // A client that is there takes its command out of the inbox at once.
+        if (isApplied && job.Change.Inbox?.Kept is { } kept
+            && !(kept.IsUntold && job is { Command: { }, Call.CallId.IsEmpty: true }))
+            _scheduler.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
@@ -237,8 +277,9 @@ internal sealed class CommandSequencer
         ActorJob[] running = [.. Activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
         foreach (var activation in Activations.All) activation.Abandon("The node is no longer the leader.");
         CrashLoopGuard.End(running);
-        Queries.End();
-        Commands.End();
+        Records.End();
+        Resumptions.End();
+        Drain.End();
         Activations.Clear();
     }
 
@@ -246,11 +287,13 @@ internal sealed class CommandSequencer
     /// <returns>The jobs that have got no decision.</returns>
     public List<ActorJob> Evict(Activation activation)
     {
+        Records.Flush();
         var jobs = activation.Evict();
         foreach (var job in jobs)
         {
             _reminders.OnSettled(job, isApplied: false);
-            _scheduler.Host.Hold.Leave(job);
+            Drain.OnLeft(job);
+            Resumptions.OnEnded(job);
         }
 
         Activations.Remove(activation);
@@ -268,9 +311,19 @@ internal sealed class CommandSequencer
     }
 
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
-    private void Wake(Activation activation)
+    public void Wake(Activation activation)
     {
         if (!_isOver && Activations.Find(activation.Key) == activation) Pump(activation);
+    }
+
+    private void WakeAll()
+    {
+        foreach (var activation in Activations.All.Where(one => one.Waiting.Count > 0).ToArray()) Wake(activation);
+    }
+
+    private void Acknowledge(ActorJob job)
+    {
+        if (job.IsDurable && Drain.Count > _scheduler.Host.HeldDeliveries) Records.Acknowledge(job, _writer.EnvelopeOf(job));
     }
 
     private void Settle(Activation activation, bool isApplied)
@@ -286,6 +339,8 @@ internal sealed class CommandSequencer
         while (activation.Running is null && _picker.Next(activation) is { } job)
         {
             job.Give(activation.Tentative, instance: null);
+            Records.Load(job);
+            if (Resumptions.RefusesOtherUser(job)) continue;
             if (!_screening.IsAnswered(job))
             {
                 Start(job);
@@ -307,28 +362,43 @@ internal sealed class CommandSequencer
         if (job.UsesCommandObject) activation.Instance = null;
         activation.Running = job;
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
-        if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
-        else if (job.Inner is null && job.UsesCommandObject) job.AddFollowers();
-        if (CallHold.CanCall(job.Handler)) Queries.Load(job);
+        if (job.Record?.First is { } first)
+            (job.Time, job.UtcNow, job.Version) = (new(first.Time), new(first.Date, TimeSpan.Zero), first.Version);
+        if (job.Handler.IsAsynchronous)
+        {
+            job.Identity ??= job.NewIdentity();
+            Drain.OnStarted(job);
+            Acknowledge(job);
+        }
+        else if (job.Inner is null && job.UsesCommandObject && job.Record is null)
+        {
+            job.AddFollowers();
+        }
+
         _scheduler.Start(job);
     }
 
     /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
     private void Finish(ActorJob job)
     {
+        Records.Flush();
         var transaction = job.Transaction;
-        if (transaction?.Root == job) _locks.Withdraw(transaction);
+        if (transaction?.Root == job) _locks.OnEnded(transaction);
+        Resumptions.OnEnded(job);
         if (transaction is { Yields: true } && job.Inner is null)
         {
             Repeat(job);
             return;
         }
 
+        if (job.Inner is null) transaction?.End(job);
+        Records.Review(job);
+        if (Rehearses(job)) return;
         job.Timer?.Await(job.Outcome.HasFailed);
         if (job.IsIdleTick)
         {
             ActivationTimer.OnApplied(job);
-            _scheduler.Host.Hold.Leave(job);
+            Drain.OnLeft(job);
             return;
         }
 
@@ -340,8 +410,6 @@ internal sealed class CommandSequencer
             return;
         }
 
-        transaction?.End(job);
-        if (job.MayBeRetried && !job.IsLastAttempt) _writer.OnLost(job);
         if (_keeper.Review(job) is { } why)
         {
             GiveUp(job, why);
@@ -353,12 +421,31 @@ internal sealed class CommandSequencer
         }
     }
 
+    /// <summary>In a test, a handler that has awaited a command runs again as it would after a failover.</summary>
+    private bool Rehearses(ActorJob job)
+    {
+        if (_scheduler.Host.OnRehearsalFailed is null || job is not { Resumed: null, Timer: null, Record.Parts: > 0 }
+            || job.IsIgnored || !job.HasBegun || !job.Outcome.IsFinal())
+            return false;
+        var activation = job.Activation;
+        (activation.MustSettle, activation.IsSpoiled) = (true, true);
+        activation.Unsettled++;
+        Records.Open(job, _ =>
+        {
+            if (_isOver || activation.IsEvicted) return;
+            Drain.OnLeft(job);
+            if (Resumptions.Resume(job) is { } second) (second.Command, second.IsRehearsal) = (job.Command, true);
+            else GiveUp(job, "The command was discarded.");
+            Settle(activation, isApplied: false);
+        });
+        return true;
+    }
+
     private void Repeat(ActorJob job)
     {
         var next = job.Again();
         job.Transaction!.End(job);
-        _scheduler.Host.Hold.OnQueued(next);
-        _scheduler.Host.Hold.Leave(job);
+        Drain.OnLeft(job);
         job.Activation.Waiting.AddFirst(next);
         foreach (var call in job.Transaction.YieldsTo.Reverse()) JobPicker.Prefer(call);
         foreach (var held in job.Transaction.Held) Settle(held, isApplied: true);
@@ -378,7 +465,7 @@ internal sealed class CommandSequencer
     /// <summary>A message or reminder gets no decision, so it comes again after a pause.</summary>
     private void GiveUp(ActorJob job, string why)
     {
-        _scheduler.Host.Hold.Leave(job);
+        Drain.OnLeft(job);
         job.Command?.GiveUp(why);
         _reminders.OnSettled(job, isApplied: false);
         foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);

@@ -66,7 +66,8 @@ internal sealed class CrashLoopGuard(
     {
         if (!job.IsRepeated || !scheduler.Host.NotesAttempts || !job.HasHandler) return;
         if (job.RepeatableId != Guid.Empty) job.AttemptId = job.RepeatableId;
-        else if (job.Command?.Identity is { } name) job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
+        else if ((job.Identity ?? job.Command?.Identity) is { } name)
+            job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
         if (job.IsMarked && store.Attempts.Find(job.AttemptId) is null) Note(job);
 
         // A transaction can return while a handler that it has called still runs.
@@ -77,7 +78,7 @@ internal sealed class CrashLoopGuard(
     public Verdict Judge(ActorJob job)
     {
         (job.Refusal, job.EndsProcess) = (null, false);
-        if (FollowsEnding(job)) return Verdict.PutOff;
+        if (job.Resumed is null && FollowsEnding(job)) return Verdict.PutOff;
         if (scheduler.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
         if (!job.IsMarked) return Verdict.GoOn;
         var attempt = store.Attempts.Find(job.AttemptId);
@@ -104,7 +105,9 @@ internal sealed class CrashLoopGuard(
         foreach (var ids in noted.Union(_noting.Order()).Except(running).Chunk(IdsPerReport)) ReportSurvived(ids);
     }
 
-    private static bool IsOfCaller(ActorJob job) => job.Command is not null && job.Call.Source.Length == 0;
+    /// <summary>Whether a job can't be put off. A resumed one holds its actor, so it runs soon or ends.</summary>
+    private static bool IsOfCaller(ActorJob job) =>
+        job.Resumed is not null || (job.Command is not null && job.Call.Source.Length == 0);
 
     private static Verdict Reject(ActorJob job, string why)
     {
@@ -122,9 +125,10 @@ internal sealed class CrashLoopGuard(
     private Verdict AfterEnding(ActorJob job, Attempt attempt)
     {
         if (attempt.Program != ProgramOf(job)) return Begin(job);
-        if (job.IsDurable && attempt.Endings >= MaxEndings && store.Format >= Formats.Inboxes)
+        if (job.IsDurable && (attempt.Endings >= MaxEndings || job.Resumed is not null) && store.Format >= Formats.Inboxes)
         {
-            job.Refusal = $"{attempt.Endings} processes ended while {job.Call.Kind} handled {job.Call.Type}.";
+            var ended = attempt.Endings == 1 ? "A process" : $"{attempt.Endings} processes";
+            job.Refusal = $"{ended} ended while {job.Call.Kind} handled {job.Call.Type}.";
             job.EndsProcess = true;
             return Verdict.GoOn;
         }
@@ -147,10 +151,7 @@ internal sealed class CrashLoopGuard(
         var wait = Grace * (1 << doublings);
         var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - scheduler.Turns.Now;
         if (left <= TimeSpan.Zero) return Begin(job);
-
-        // A message that left the queue would count as given up, and lose the reservation of its actor.
-        var mayStay = job.Sequencer.Commands.IsReserved(job.Key) ? RestartTime : Grace;
-        if (left > mayStay && !IsOfCaller(job)) return Verdict.PutOff;
+        if (left > Grace && !IsOfCaller(job)) return Verdict.PutOff;
         _waiting[job.AttemptId] = job.Activation;
         _timer ??= scheduler.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
         return Verdict.Wait;

@@ -1,6 +1,6 @@
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Reminders;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -26,7 +26,7 @@ internal sealed class JobPicker(
         if (activation.Holder is { } holder) return NextOf(holder, activation);
 
         if (activation.Unsettled == 0) scheduler.DropIfSpoiled(activation);
-        var job = activation.Joining is [var joining, ..] && !sequencer.Commands.IsReserved(activation.Key) ? joining : null;
+        var job = activation.Joining is [var joining, ..] && !IsResuming(activation) ? joining : null;
         if ((job is null || activation.Overtakings >= MaxOvertakings) && MayStart(activation.Waiting))
             job = activation.Waiting.Peek();
         if (job is null) return null;
@@ -34,8 +34,7 @@ internal sealed class JobPicker(
         {
             (activation.Tentative, activation.MustSettle) = (store.Actors.Find(activation.Key), false);
         }
-        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || unsettled.Has(job.RepeatableId)
-            || unsettled.Has(job.Content))
+        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || unsettled.Has(job.RepeatableId))
         {
             return null;
         }
@@ -54,24 +53,12 @@ internal sealed class JobPicker(
             activation.Joining.Insert(0, call);
             activation.Overtakings = 0;
         }
-        else if (activation.Waiting.Contains(call))
+        else if (!IsResuming(activation) && activation.Waiting.Contains(call))
         {
             activation.Waiting.Remove(call);
             activation.Waiting.AddFirst(call);
             activation.Overtakings = MaxOvertakings;
         }
-    }
-
-    /// <summary>
-    /// A job's decision has taken no effect, as when its sender has given that request up. If the command has come again, it goes
-    /// next, because the commands that it has awaited stay. A running job's followers must keep their places.
-    /// </summary>
-    public static void PreferCopyOf(ActorJob lost)
-    {
-        if (lost is { Calls: not null, Transaction: null, Activation.Running: null or { Follower: null } }
-            && lost.RepeatableId != Guid.Empty
-            && lost.Activation.Waiting.FirstOrDefault(job => job.RepeatableId == lost.RepeatableId) is { } copy)
-            Prefer(copy);
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
@@ -81,29 +68,33 @@ internal sealed class JobPicker(
     private static ActorJob? NextOf(Transaction holder, Activation activation) =>
         holder.Waiting.Find(call => call.Activation == activation) is { } own ? holder.Take(own) : null;
 
-    private static void GiveBack(ActorJob job) => GiveBack(job, isBrief: false);
+    private static bool IsResuming(Activation activation) => activation.Waiting.TryPeek(out var job) && job.Resumed is not null;
 
-    /// <summary>
-    /// An empty redirect makes the client wait and send a new command, which is wrong for one that may have been applied.
-    /// </summary>
-    private static void GiveBack(ActorJob job, bool isBrief)
-    {
-        job.Host.Hold.Leave(job);
-        if (isBrief && job.Command is { IsRepeated: false } command) Redirects.Send(new Redirect(), command.Refuse);
-        else job.Command?.Overload();
-    }
+    private static void GiveBack(ActorJob job) => job.Command?.Overload();
+
+    private bool IsPaused(ActorJob job) => job.Winner is { IsOver: false } || sequencer.Drain.HoldsBack(job);
 
     /// <summary>Removes the first jobs as long as they are put off, too early, or ticks of a timer that has stopped.</summary>
     /// <returns>Whether there is one after them that need not wait.</returns>
-    private bool MayStart(Queue<ActorJob> queue)
+    private bool MayStart(JobQueue<ActorJob> queue)
     {
         while (queue.TryPeek(out var job))
         {
-            var isReserved = sequencer.Commands.HoldsBack(job);
-            var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call) || isReserved;
+            if (IsPaused(job))
+            {
+                // What it waits for may itself be waiting for a call or a message behind it.
+                if (queue.FirstOrDefault(other => other.CallerKey.Length > 0 && !IsPaused(other)
+                    && (other.Call.Chain.Count > 0 || sequencer.Activations.Find(other.CallerKey)?.Running is not null))
+                    is not { } awaited)
+                    return false;
+                queue.Remove(job = awaited);
+                queue.AddFirst(job);
+            }
+
+            var isUntimely = job.Timer is { IsStopped: true } || (job.Resumed is null && IsEarly(job.Call));
             var verdict = isUntimely ? Verdict.PutOff : sequencer.CrashLoopGuard.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
-            GiveBack(queue.Dequeue(), isBrief: isReserved);
+            GiveBack(queue.Dequeue());
             job.Timer?.Await();
             reminders.OnSettled(job, isApplied: false);
         }

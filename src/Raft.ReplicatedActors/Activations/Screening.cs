@@ -11,21 +11,42 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="keeper">Knows the inboxes.</param>
 internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageKeeper keeper)
 {
+    private const string Overtaken = "The command was interrupted under release 0.5, and others have changed its actor since. "
+        + "The commands that it has awaited stay in effect.";
+
     /// <returns>False if the job's handler shall run.</returns>
     public bool IsAnswered(ActorJob job)
     {
         var call = job.Call;
+        if (job.Resumed is not null) return IsFormerAnswered(job) || CanNotRun(job);
         if (store.Calls.IsOfFormerOwner(call)) job.ConcludeUnnoted(Outcomes.Failed("The caller has moved to another group."));
-        else if (job.Sequencer.Commands.IsLateCopy(job)) job.ConcludeUnnoted(Outcomes.Done(default));
-        else if (store.Calls.FindByContent(call) is { } moved) job.ConcludeUnnoted(moved);
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
+        else if (job is { Retried: null, Record.Head: { Answer.IsEmpty: false } head })
+            job.Conclude(Outcome.Parser.ParseFrom(head.Answer), isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (call.HasRefusal) job.Conclude(Outcomes.Refused(call.Refusal), isHandled: true);
         else if (job.IsBehind = keeper.IsBehind(job)) job.Conclude(Outcomes.Done(default), isHandled: true);
         else if (keeper.WouldOvertake(job)) job.Conclude(Outcomes.Behind(), isHandled: true);
         else if (call.IfExists && job.Before is null) job.Conclude(Outcomes.Done(default), isHandled: true);
-        else if (!job.HasHandler) job.Conclude(catalog.Unknown(call, job.Version), isHandled: true);
+        else return CanNotRun(job);
+        return true;
+    }
+
+    private bool CanNotRun(ActorJob job)
+    {
+        if (!job.HasHandler) job.Conclude(catalog.Unknown(job.Call, job.Version), isHandled: true);
         else if (job.Refusal is { } why) job.Conclude(Outcomes.Failed(why), isHandled: true);
+        else return false;
+        return true;
+    }
+
+    /// <summary>Release 0.5 did not hold the actor of an open command, and kept nothing that could check a later run.</summary>
+    private bool IsFormerAnswered(ActorJob job)
+    {
+        if (job.Record!.Former is not { } open) return false;
+        if (!store.Calls.Open.Contains(open.Id)) job.ConcludeUnnoted(Outcomes.Done(default));
+        else if (open.Revision != (job.Before?.Revision ?? 0) || open.Id != job.Record.Id)
+            job.Conclude(Outcomes.Failed(Overtaken), isHandled: true);
         else return false;
         return true;
     }

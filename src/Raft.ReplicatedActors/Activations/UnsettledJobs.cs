@@ -12,7 +12,6 @@ internal sealed class UnsettledJobs
     {
         _byNumber.Add(job.Number, job);
         if (job.RepeatableId != Guid.Empty) _ids.Add(job.RepeatableId);
-        if (job.Content != Guid.Empty) _ids.Add(job.Content);
     }
 
     /// <summary>Removes the job of a decision, and returns it; null if no job has made the decision.</summary>
@@ -20,11 +19,10 @@ internal sealed class UnsettledJobs
     {
         if (!_byNumber.Remove(number, out var job)) return null;
         if (job.RepeatableId != Guid.Empty) _ids.Remove(job.RepeatableId);
-        if (job.Content != Guid.Empty) _ids.Remove(job.Content);
         return job;
     }
 
-    /// <summary>Whether one of them has this <see cref="ActorJob.RepeatableId"/> or <see cref="ActorJob.Content"/>.</summary>
+    /// <summary>Whether one of them has this <see cref="ActorJob.RepeatableId"/>.</summary>
     public bool Has(Guid id) => _ids.Contains(id);
 
     /// <summary>Returns the keys of the actors that they delete.</summary>

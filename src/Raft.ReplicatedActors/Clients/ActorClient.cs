@@ -294,15 +294,17 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
         MeasureAsync(call, key, consistency, static (_, result) => result, cancellationToken);
 
-    Task<Outcome> ICallSender.SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop) =>
-        MeasureAsync(call, key, consistency, static (outcome, _) => outcome, stop);
+    Task<Outcome> ICallSender.SendAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop, LocalSender? local) =>
+        MeasureAsync(call, key, consistency, static (outcome, _) => outcome, stop, local);
 
     private async Task<T> MeasureAsync<T>(
         Call call,
         IdempotencyKey? key,
         ReadConsistency? consistency,
         Func<Outcome, ReadOnlyMemory<byte>, T> pick,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        LocalSender? local = null)
     {
         var kind = catalog.Find(call.Kind)!;
         var isSlotGuessed = !count.IsKnown;
@@ -319,7 +321,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             var mayStayHere = consistency == ReadConsistency.Linearizable && !kind.IsQueriedOnLeader;
             var answer = consistency is { } recent
                 ? (await QueryAsync(slot, call, recent, mayStayHere, cancellationToken).ConfigureAwait(false)).Answer
-                : (await ProposeAsync(slot, call, key, cancellationToken).ConfigureAwait(false)).Result;
+                : local is not null ? await local(CommandOf(call)).ConfigureAwait(false)
+                : (await ProposeAsync(slot, CommandOf(call), key, cancellationToken).ConfigureAwait(false)).Result;
             var outcome = Outcomes.Parse(answer);
             if (mayStayHere && outcome.Setback == Setback.Unsupported)
             {
@@ -330,6 +333,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
             if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
                 await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
+            if (!outcome.ParkedAs.IsEmpty) await ConfirmAnswerAsync(slot, call, outcome, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
         catch (RequestRefusedException e) when (e.Message.EndsWith(Outcomes.KeyIsUnused, StringComparison.Ordinal))
@@ -348,6 +352,21 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return result;
     }
 
+    /// <summary>A command that has ended half done stays with the operator unless its caller gets the error.</summary>
+    private async Task ConfirmAnswerAsync(int slot, Call call, Outcome outcome, CancellationToken cancellationToken)
+    {
+        var told = new ResolveMessage { Id = outcome.ParkedAs, IsDiscarded = true, IsTold = true };
+        var command = CommandOf(new Call { Kind = call.Kind, Name = call.Name, Resolve = told });
+        try
+        {
+            await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RaftClientException)
+        {
+            // Then both learn of it.
+        }
+    }
+
     /// <summary>
     /// A repeated key is answered without the handler, and so without the filters that stand before it. Those of a transaction
     /// run as one, so that their calls keep their locks, unless the leader has an earlier release.
@@ -358,7 +377,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var run = FilterRuns.Of(call);
         if (catalog.Find(call.Kind)!.Find(call.Type, call.FullType) is { IsTransaction: true })
         {
-            var applied = await ProposeAsync(slot, run, key: null, cancellationToken).ConfigureAwait(false);
+            var applied = await ProposeAsync(slot, CommandOf(run), key: null, cancellationToken).ConfigureAwait(false);
             outcome = Outcomes.Parse(applied.Result);
         }
 
@@ -417,12 +436,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return IsLarge(call) ? SendLargeAsync(call, Ask) : Ask();
     }
 
-    private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        int slot, Call call, IdempotencyKey? key, CancellationToken cancellationToken)
+    private ActorCommand CommandOf(Call call)
     {
         var command = catalog.NewCommand();
         command.Call = call;
-        return ProposeAsync(slot, command, key, cancellationToken);
+        return command;
     }
 
     private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(

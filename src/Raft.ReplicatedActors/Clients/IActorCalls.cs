@@ -37,13 +37,17 @@ internal interface ICallSender : IStateSource
     CallMeter Meter { get; }
 
     /// <summary>Does what <see cref="IActorCalls.CallAsync"/> does, but returns a result with its whole answer.</summary>
-    Task<Outcome> SendAsync(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+    Task<Outcome> SendAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop, LocalSender? local = null);
 
     /// <summary>Asks the leader of an actor's group what the actor waits for.</summary>
     /// <param name="key">The actor's key.</param>
     /// <exception cref="RaftClientException">The group did not answer.</exception>
     Task<ActorWaits> GetWaitsAsync(string key);
 }
+
+/// <summary>Takes a command to its leader in place of a client, and returns the answer.</summary>
+internal delegate Task<ReadOnlyMemory<byte>> LocalSender(ActorCommand command);
 
 /// <summary>Calls with the application's filters around them, and with the caller's context.</summary>
 internal static class FilteredCalls

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Workers;
@@ -18,7 +18,7 @@ internal sealed class ActorSet(NamedActors actors, ReplicatedActorsOptions optio
 
     public override bool HasCalls => true;
 
-    public override bool AwaitsCommands => CallHold.CanCall(actors.Catalog);
+    public override bool AwaitsCommands => actors.Catalog.CanAwaitCommands;
 
     public override bool HasOptionalGroups { get; } = options.IsGroupsUnset;
 
@@ -46,6 +46,7 @@ internal sealed class ActorSet(NamedActors actors, ReplicatedActorsOptions optio
     {
         var (runtime, services) = (RaftGroups.Get(system).Runtime, ServiceRuntime.ServicesOf(system));
         _ = services.GetServices<IActorFilter>();
+        RunningGroups.Of(system).HandlerTime = ActorRuntime.DrainTimeOf(services);
         foreach (var set in runtime.Hosts.Keys.OfType<ActorSet>()) set.RequireServices(services);
         return runtime.StartAsync();
     }

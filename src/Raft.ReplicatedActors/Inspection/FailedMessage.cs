@@ -2,7 +2,10 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Inspection;
 
-/// <summary>A message of an actor, or a reminder, that its receiver has accepted and could not handle yet.</summary>
+/// <summary>
+/// A message of an actor, or a reminder, that its receiver has accepted and could not handle yet; or a caller's command that is
+/// half done.
+/// </summary>
 /// <param name="Kind">The receiver's kind.</param>
 /// <param name="Name">The receiver's name.</param>
 /// <param name="Id">Identifies the message, to resend or discard it.</param>
@@ -13,7 +16,7 @@ namespace Raft.ReplicatedActors.Inspection;
 public sealed record FailedMessage(
     string Kind, string Name, Guid Id, string Message, ReadOnlyMemory<byte> Content, FailedMessageStatus Status, string Error)
 {
-    /// <summary>The sender as kind/name; null for a reminder, and for a message that an earlier release has sent.</summary>
+    /// <summary>The sender as kind/name; null for a reminder, a caller's command, and a message of an earlier release.</summary>
     public string? Sender { get; init; }
 
     /// <summary>The name of the reminder; null for the message of an actor.</summary>
@@ -31,6 +34,9 @@ public sealed record FailedMessage(
     /// <summary>The number of later messages of its sender that wait for it.</summary>
     public int Behind { get; init; }
 
+    /// <summary>The first 100 commands that its handler has awaited, each with its receiver and its outcome.</summary>
+    public IReadOnlyList<string> Steps { get; init; } = [];
+
     internal static FailedMessage Of(FailedInGroup failed)
     {
         var (message, call) = (failed.Message, Call.Parser.ParseFrom(failed.Message.Call));
@@ -45,6 +51,7 @@ public sealed record FailedMessage(
             FailedSince = DateTimeOffset.FromUnixTimeMilliseconds(message.Since),
             NextAttempt = message.Due > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(message.Due) : null,
             Behind = failed.Behind,
+            Steps = message.Steps,
         };
     }
 }

@@ -78,6 +78,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         return command;
     }
 
+    /// <inheritdoc cref="MessageHandler.CanAwaitCommands"/>
+    public bool CanAwaitCommands => Kinds.Any(kind => kind.Handlers.Any(handler => handler.CanAwaitCommands));
+
     /// <summary>Returns the kind of a class, or the only one that implements an interface.</summary>
     /// <exception cref="ActorDefinitionException">The program did not add the actor, or added several.</exception>
     public ActorKind KindOf(Type actor) => _byType.GetValueOrDefault(actor) ?? _byInterface.GetValueOrDefault(actor) switch

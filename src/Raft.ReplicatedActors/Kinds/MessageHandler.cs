@@ -35,6 +35,9 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
 
     public bool IsTransaction { get; } = method.IsTransaction;
 
+    /// <summary>Whether commands that it sends can take effect without its own.</summary>
+    public bool CanAwaitCommands => IsCommand && IsAsynchronous && !IsTransaction;
+
     public bool NeedsContext { get; } = method.NeedsContext;
 
     public bool FreesSpace { get; } = method.FreesSpace;

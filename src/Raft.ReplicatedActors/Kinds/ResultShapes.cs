@@ -28,6 +28,9 @@ internal sealed class ResultShapes(StateCodec codec, ActorCatalog catalog)
             ? own.Text
             : ByteString.Empty;
 
+    /// <summary>Returns <see cref="Outcome.ResultShape"/> for a value that a later build may read.</summary>
+    public ByteString TextOf(Type type, Type message) => CheckOf(type, message).Text;
+
     /// <param name="result">What <see cref="Outcomes.ResultOf(Outcome)"/> has returned.</param>
     /// <param name="message">The command or query.</param>
     /// <exception cref="ActorDefinitionException">This build can't read the result, or would misread it.</exception>

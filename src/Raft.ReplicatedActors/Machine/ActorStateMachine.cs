@@ -1,12 +1,12 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
@@ -122,9 +122,15 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     };
 
     /// <summary>Whether a handler may be half done without a record that a restore could finish. Thread-safe.</summary>
-    public bool AwaitsFormat => _store.Format >= Formats.Rows
-        ? _host.Hold.HasUnrecorded
-        : CallHold.CanCall(_catalog) && (Volatile.Read(ref _term) is null || HasHadSlots);
+    public bool AwaitsFormat =>
+        _store.Format < Formats.Records && _catalog.CanAwaitCommands && (Volatile.Read(ref _term) is null || HasHadSlots);
+
+    /// <summary>Until all members can read records, only a leader of release 0.5 can let handlers await commands.</summary>
+    public bool AvoidsLeading => _store.Format < Formats.Records && LatestFormat >= Formats.Records && HasHadSlots
+        && _catalog.CanAwaitCommands;
+
+    /// <inheritdoc/>
+    public IRunningHandlers? Running => _term?.Sequencer.Drain;
 
     /// <summary>A move needs the newest format in its target.</summary>
     private bool HasHadSlots => _store.Version > 0 && (_host.Group < _store.Groups || !_store.Slots.Owners.IsEmpty);
@@ -152,7 +158,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         {
             var wasResyncing = _store.ResyncFrom is not null;
             var isApplied = _applier.Apply(context, decision, out var answer);
-            _term?.OnSettled(decision, isApplied);
+            _term?.OnSettled(decision, isApplied, answer);
 
             // The end of the resync ends the alarm about replicas that differed.
             if (wasResyncing && _store.ResyncFrom is null) ComparesAt = context.Index;
@@ -250,7 +256,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public void BeginTerm(IDecidingLeader leader)
     {
         _term = new LeaderTerm(_store, _node!.Value.Scheduler, _node.Value.Slots, leader, _maxActive);
-        _term.Begin();
+        _term.Begin(() => AwaitsFormat);
     }
 
     /// <inheritdoc/>
@@ -307,10 +313,11 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         {
             case ActorCommand.CommandOneofCase.Call when !_store.LogsDecisions:
                 return _replayed.Handle(context, command.Call, isSkipped);
-            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0: _store.Release(command.Call); break;
-
+            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
+                _store.Releases.Release(context, command.Call);
+                break;
             case ActorCommand.CommandOneofCase.Call when command.Call.Resolve is not null && _store.Format >= Formats.Inboxes:
-                return _store.Inboxes.Resolve(context, command.Call);
+                return _store.Inboxes.Resolve(context, command.Call, _store.Releases);
             case ActorCommand.CommandOneofCase.RetryWaiting: _store.Inboxes.RetryWaiting(); break;
             case ActorCommand.CommandOneofCase.RequireDelivered when _store.Format >= Formats.Inboxes:
                 if (context.Outbox?.Find(ReceivedMessages.IdOf(command.RequireDelivered)) is null) break;
@@ -334,7 +341,6 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
             case ActorCommand.CommandOneofCase.Cutoff when _store.LogsDecisions:
                 _store.Calls.OnCutoff(command.Cutoff);
                 _store.Slots.OnCutoff();
-                if (_term?.Sequencer.Term == context.Term) _host.Hold.OnCutOff();
                 break;
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
@@ -361,6 +367,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         _store.RaiseFormat(format);
         _restoration.ReportFormat(former);
         _term?.Indexes.Review();
+        _term?.Sequencer.Resumptions.ResumeAll();
     }
 
     private Outcome Prepare(int group)

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;
@@ -24,25 +23,11 @@ internal sealed class CommandGate(
     ActorStore store, IDecidingLeader leader, ActorCatalog catalog, CommandSequencer sequencer, LeaderMoves moves,
     LeaderUpgrade upgrade)
 {
-    private const string TooLate = "The command was interrupted and is not run again, because a backup has begun since; the "
-        + "commands that its handler awaited may have taken effect.";
-
     /// <summary>The commands that wait for an entry. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IPendingCommand> _held = new();
 
     /// <summary>The highest version of the program to which this leader has raised the group.</summary>
     private int _raisedVersion;
-    private CutoffState _cutoff;
-
-    private enum CutoffState
-    {
-        /// <summary>The next backup needs the entry.</summary>
-        Needed,
-
-        Appended,
-
-        TermIsOver,
-    }
 
     private bool IsHolding => upgrade.HoldsCommands || store.Version < _raisedVersion;
 
@@ -79,21 +64,6 @@ internal sealed class CommandGate(
         for (var count = _held.Count; count > 0; count--) Accept(_held.Dequeue());
     }
 
-    /// <summary>Appends the entry of <see cref="CallHold.CutOff"/>, but not while commands wait that have come in time.</summary>
-    public void CutOff(TimeSpan age)
-    {
-        if (_cutoff != CutoffState.Needed || _held.Count > 0) return;
-        _cutoff = CutoffState.Appended;
-        var time = (long)(leader.LogTime - age).TotalMilliseconds;
-        leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Cutoff = time }.ToByteArray());
-    }
-
-    /// <summary>Slots have arrived, so the next backup needs another cutoff.</summary>
-    public void OnArrived() => _cutoff = CutoffState.Needed;
-
-    /// <summary>The term is over.</summary>
-    public void End() => _cutoff = CutoffState.TermIsOver;
-
     private static bool IsLeaderOnly(ActorCommand entry) =>
         entry is not { VersionUpgrade: null, Prepared: null, Format: 0 }
         || entry is not { Decision: null, Part: null, Attempt: null, HasCutoff: false, Compare: null, RetryWaiting: null };
@@ -114,7 +84,6 @@ internal sealed class CommandGate(
     private void AcceptCall(IPendingCommand command, Call call)
     {
         if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
-        else if (command.IsRepeated && IsCutOff(command, call)) command.GiveUp(TooLate);
         else if (store.Affinity.ProblemOf(call) is not { } problem) Submit(command, call);
         else if (call.Source.Length > 0) command.Overload();
         else command.Refuse(problem);
@@ -140,7 +109,7 @@ internal sealed class CommandGate(
         return true;
     }
 
-    /// <summary>A release follows the actor that it names. Answers that have gone another way expire.</summary>
+    /// <summary>A release follows the actor that it names.</summary>
     private void AcceptRelease(IPendingCommand command, Call release)
     {
         if (moves.Accepts(command, release)) command.Pass();
@@ -162,13 +131,6 @@ internal sealed class CommandGate(
         _held.Enqueue(command);
         leader.Append(new ActorCommand { Groups = store.Groups, Version = version, RaiseVersion = new Empty() }.ToByteArray());
     }
-
-    /// <summary>A backup has a message or a reminder with its sender, and waits for the handler that makes a call.</summary>
-    private bool IsCutOff(IPendingCommand command, Call call) =>
-        store.Calls.Cutoff > 0 && (leader.LogTime - command.Age).TotalMilliseconds < store.Calls.Cutoff
-        && call is { Source.Length: 0, Reminder.Length: 0, Chain.Count: 0 }
-        && catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
-        && CallHold.CanCall(handler);
 
     private bool AwaitsFormat(Call? call) => upgrade.AwaitsFormat && call is not null && catalog.Find(call.Kind) is { } kind
         && catalog.Shapes.StatesOf(kind).Current.Version > 1;

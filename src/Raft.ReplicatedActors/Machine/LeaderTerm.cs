@@ -1,6 +1,5 @@
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
@@ -27,6 +26,7 @@ internal sealed class LeaderTerm
         Moves = new LeaderMoves(store, leader, Sequencer, scheduler);
         _upgrade = new LeaderUpgrade(store, leader, Sequencer, scheduler);
         Gate = new CommandGate(store, leader, scheduler.Catalog, Sequencer, Moves, _upgrade);
+        Sequencer.Records.Accept = Gate.Accept;
         Resync = new LeaderResync(store, leader, Sequencer, scheduler.Turns);
         Indexes = new IndexBuilder(store, Sequencer, scheduler);
         _sweeper = new Sweeper(store, Sequencer, scheduler, Indexes);
@@ -42,17 +42,16 @@ internal sealed class LeaderTerm
 
     public IndexBuilder Indexes { get; }
 
-    public void Begin()
+    /// <param name="awaitsFormat">Whether handlers may be half done without a record. Thread-safe.</param>
+    public void Begin(Func<bool> awaitsFormat)
     {
         Moves.Begin();
         Gate.Begin();
-        _scheduler.Host.Hold.OnTermBegun(
-            mayHavePredecessor: _store.LogsDecisions && CallHold.CanCall(_scheduler.Catalog),
-            age => _scheduler.Turns.Post(() => Gate.CutOff(age)));
+        Sequencer.Resumptions.ResumeAll();
+        _scheduler.Host.Hold.OnTermBegun(awaitsFormat);
         OnReadersChanged();
         Indexes.Review();
         _sweeper.Begin();
-        Sequencer.Commands.Resume(isNewTerm: true);
         if (!Sequencer.IsDrill) _scheduler.Host.OnLeading(() => !_isOver);
     }
 
@@ -65,17 +64,16 @@ internal sealed class LeaderTerm
     /// <summary>Actors have moved in from another group.</summary>
     public void OnArrived()
     {
-        Gate.OnArrived();
         Moves.OnArrived();
         Indexes.OnArrived();
-        Sequencer.Commands.Resume(isNewTerm: false);
+        Sequencer.Resumptions.ResumeAll();
         _sweeper.Begin();
     }
 
-    public void OnSettled(Decision decision, bool isApplied)
+    public void OnSettled(Decision decision, bool isApplied, ReadOnlyMemory<byte> answer = default)
     {
         if (Sequencer.Term.Value != decision.Term) return;
-        Sequencer.OnSettled(decision.Number, isApplied);
+        Sequencer.OnSettled(decision.Number, isApplied, answer);
         Indexes.OnSettled(decision.Number);
         if (decision.Sweep is null) _sweeper.Review();
         else _sweeper.OnSettled();
@@ -95,7 +93,6 @@ internal sealed class LeaderTerm
         Indexes.End();
         _sweeper.End();
         Sequencer.End();
-        Gate.End();
         _upgrade.End();
         Resync.End();
         Moves.End();

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -22,9 +21,6 @@ internal sealed class LeaderMoves(
     /// <summary>How long the index stays after a handoff. To build it again takes a look at every actor.</summary>
     private static readonly TimeSpan IndexTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long backups wait after an arrival, so that the commands which the move has interrupted come first.</summary>
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
-
     private readonly SlotGate _gate = new(scheduler, store);
 
     /// <summary>
@@ -39,7 +35,9 @@ internal sealed class LeaderMoves(
     private bool _hasSeenLastSlots;
     private SlotRange _leaving;
     private IDisposable? _indexTimer;
-    private IDisposable? _settlingTimer;
+
+    /// <summary>Holds back the handlers of the slots that were chosen for the request that waits.</summary>
+    private IDisposable? _drain;
     private volatile bool _isOver;
 
     private ActorHost Host => scheduler.Host;
@@ -93,10 +91,6 @@ internal sealed class LeaderMoves(
     {
         DropIndex();
         sequencer.OnArrived();
-        if (!CallHold.CanCall(scheduler.Catalog)) return;
-        Host.Hold.OnArrived();
-        _settlingTimer?.Dispose();
-        _settlingTimer = scheduler.Turns.Schedule(SettlingTime, Host.Hold.OnSettled);
     }
 
     public void OnFinished() => Host.Hold.IsMoving = store.Slots.Outgoing is not null || _leaving.Count > 0;
@@ -105,7 +99,6 @@ internal sealed class LeaderMoves(
     public void End()
     {
         (_isOver, _waiting) = (true, null);
-        _settlingTimer?.Dispose();
         DropIndex();
     }
 
@@ -177,7 +170,15 @@ internal sealed class LeaderMoves(
             return;
         }
 
-        (_waiting, _indexTimer) = (null, scheduler.Turns.Schedule(IndexTime, DropIndex));
+        bool IsChosen(ActorJob job) => _gate.SlotOf(job.Call.Kind, job.Call.Name) is { } slot && slots.Contains(slot);
+        if (_drain is null && ObstacleOf(request, slots) is null && sequencer.Drain.Has(IsChosen))
+        {
+            _drain = sequencer.Drain.Begin(IsChosen, OnDrained);
+            return;
+        }
+
+        using var drain = _drain;
+        (_waiting, _drain, _indexTimer) = (null, null, scheduler.Turns.Schedule(IndexTime, DropIndex));
         var why = ObstacleOf(request, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
         if (why is not null)
         {
@@ -192,6 +193,12 @@ internal sealed class LeaderMoves(
         detached.Slots.Add(keys.Select(one => one.Slot));
         sequencer.Append(new Decision { Detach = detached });
         Answer(command);
+    }
+
+    /// <summary>Slots may have arrived meanwhile, and then a new index goes on by itself.</summary>
+    private void OnDrained()
+    {
+        if (_waiting is not null && _index is { IsComplete: true }) DetachSlots();
     }
 
     /// <summary>Returns where the next index ends, if this one has no slot to give; null if all slots have been seen.</summary>
@@ -225,7 +232,7 @@ internal sealed class LeaderMoves(
             if (!IsLeaving(kind, name)) continue;
             foreach (var job in sequencer.Evict(activation))
             {
-                if (job.Command is { } command) _held.Add((command, job.Call, HasBegun: job.Calls is not null));
+                if (job.Command is { } command) _held.Add((command, job.Call, HasBegun: job.Record is not null));
             }
         }
     }

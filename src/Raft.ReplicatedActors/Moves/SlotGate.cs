@@ -1,7 +1,6 @@
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -13,9 +12,6 @@ namespace Raft.ReplicatedActors.Moves;
 /// <param name="store">The group's state.</param>
 internal sealed class SlotGate(HandlerScheduler scheduler, ActorStore store)
 {
-    private const string TooLate = "The command was interrupted by a move and is not run again, because a backup has begun "
-        + "since; the commands that its handler awaited may have taken effect.";
-
     private ClusterId? _repaired;
 
     /// <summary>Whether the group may lack a slot with which it began, or has begun with none.</summary>
@@ -63,12 +59,8 @@ internal sealed class SlotGate(HandlerScheduler scheduler, ActorStore store)
     public bool Accepts(IDecidingLeader leader, IPendingCommand command, Call call, bool hasBegun = false)
     {
         if (!MayLackSlots) return true;
-        var slot = SlotOf(call.Kind, call.Name);
-        var redirect = RedirectOf(slot);
-        if (call.Identity.Length > 0 && slot is { } known && store.Slots.Group >= store.Groups && store.Slots.IsCutOff(known))
-            command.GiveUp(TooLate);
-        else if (redirect is null) return true;
-        else if (redirect.Next is null && command.IsRepeated) command.Overload();
+        if (RedirectOf(SlotOf(call.Kind, call.Name)) is not { } redirect) return true;
+        if (redirect.Next is null && command.IsRepeated) command.Overload();
         else Redirects.Send(Completed(redirect, leader, command, call, hasBegun), command.Refuse);
         return false;
     }
@@ -85,8 +77,7 @@ internal sealed class SlotGate(HandlerScheduler scheduler, ActorStore store)
         redirect.KeepsKeys = leader.KeepsKeysFrom(store.Slots.HandoffAt);
         redirect.IsRepeated = hasBegun || command.IsRepeated;
         redirect.MayHaveCalled = redirect.IsRepeated
-            && scheduler.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
-            && CallHold.CanCall(handler);
+            && scheduler.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, { CanAwaitCommands: true });
         if (redirect.MayHaveCalled && !command.HasKey && call is { Effect.IsEmpty: true, CallId.IsEmpty: true })
             redirect.Identity = call.Identity.Length > 0 ? call.Identity : command.Identity ?? "";
         return redirect;

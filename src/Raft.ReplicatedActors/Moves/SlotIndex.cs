@@ -32,15 +32,16 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     /// <summary>Whether it is no longer used, so that it reads no further.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Reads the keys of all actors, and those of the events and inboxes that have no actor.</summary>
+    /// <summary>Reads the keys of all actors, and those of the events, inboxes, records and answers that have no actor.</summary>
     public void Build(Action onComplete) => Read(
         first => store.Actors.KeysIn(new KeyRange(first)),
         "",
-        () => Read(store.Events.KeysFrom, "", () => Read(store.Inboxes.KeysFrom, "", () =>
+        () => Read(store.Events.KeysFrom, "", () => Read(store.Inboxes.KeysFrom, "", () => Read(store.Records.KeysFrom, "", () =>
         {
+            foreach (var key in store.Calls.Actors) Add(key);
             IsComplete = true;
             onComplete();
-        })));
+        }))));
 
     public void Add(string key)
     {
@@ -95,7 +96,7 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
             if (slot != sum.Slot) sum = (slot, 0, 0);
             var actor = store.Actors.Find(key);
             var bytes = store.Events.BytesOf(key) + store.Inboxes.Of(key).Bytes + (actor?.Bytes ?? 0) + (actor?.Rows?.Bytes ?? 0);
-            sum = (slot, sum.Bytes + key.Length + bytes, sum.Keys + 1);
+            sum = (slot, sum.Bytes + key.Length + bytes + store.Records.BytesOf(key), sum.Keys + 1);
         }
 
         if (sum.Keys > 0) yield return sum;

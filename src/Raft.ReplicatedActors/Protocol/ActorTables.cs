@@ -13,6 +13,7 @@ internal static class ActorTables
     public const int Messages = 4;
     public const int Elements = 5;
     public const int Changes = 6;
+    public const int Records = 7;
     public const int Due = 64;
     public const int EventLogs = 65;
     public const int OldestEvents = 66;
@@ -23,4 +24,6 @@ internal static class ActorTables
     public const int Indexes = 71;
     public const int ChangeOrder = 72;
     public const int RefusedSizes = 73;
+    public const int OpenRecords = 74;
+    public const int ClosedRecords = 75;
 }

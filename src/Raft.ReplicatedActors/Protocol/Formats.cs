@@ -12,8 +12,8 @@ internal static class Formats
     /// <summary>The group keeps indexes, feeds of changes, and collections by row.</summary>
     public const int Rows = 2;
 
-    /// <summary>Refused messages have a status of their own. In an earlier format they are parked.</summary>
-    public const int Refusals = 3;
+    /// <summary>Handlers that await have records, and refused messages a status of their own.</summary>
+    public const int Records = 3;
 
-    public const int Latest = Refusals;
+    public const int Latest = Records;
 }

@@ -14,10 +14,10 @@ internal static class Lanes
     public static string Of(Call call) =>
         call.Reminder.Length > 0 ? OfReminder(call.Reminder)
         : call.Sender.Length > 0 ? call.Sender
-        : Apart(call);
+        : Apart(call.Effect);
 
     /// <summary>Returns a lane that a message has to itself, so that it holds up no other.</summary>
-    public static string Apart(Call call) => Convert.ToHexStringLower(call.Effect.Span);
+    public static string Apart(ByteString id) => Convert.ToHexStringLower(id.Span);
 
     public static string OfReminder(string name) => NoActor + name;
 

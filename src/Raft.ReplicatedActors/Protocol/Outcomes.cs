@@ -54,10 +54,6 @@ internal static class Outcomes
     /// <summary>Whether the handler has succeeded or refused on purpose, so that another attempt would be wrong.</summary>
     public static bool IsFinal(this Outcome outcome) => !outcome.HasFailed && outcome.Setback == Setback.None;
 
-    /// <summary>Whether it is the final answer that an earlier run got for the same command under another number.</summary>
-    public static bool IsMovedFrom(this Outcome outcome, CallMark sent) =>
-        outcome.Mark is { } mark && mark.Content == sent.Content && mark.Number != sent.Number && outcome.IsFinal();
-
     /// <summary>Returns the exception for an answer without a result.</summary>
     public static Exception ToException(this Outcome outcome) => outcome.HasRefused
         ? new ActorRefusedException(outcome.Refused) { Outcome = outcome }

@@ -60,19 +60,26 @@ internal sealed class ActorRuntime : ISetHost
 
     /// <summary>Creates a state machine that belongs to no process, to read a snapshot or to replay entries.</summary>
     /// <param name="catalog">The actors.</param>
-    /// <param name="services">The services for the constructors of actors.</param>
+    /// <param name="services">For the constructors of actors.</param>
     /// <param name="onFailure">Gets the exception of a handler, and its actor.</param>
-    /// <param name="leads">The group and what runs its handlers, if the caller makes it a leader.</param>
     public static ActorStateMachine NewDetachedMachine(
-        ActorCatalog catalog,
-        IServiceProvider? services,
-        Action<Exception, string> onFailure,
-        (int Group, IHandlerRunner Runner)? leads = null) => new(
-            catalog,
-            maxActive: 0,
-            new RecentCommands(max: 0, () => TimeSpan.Zero),
-            onFailure,
-            new ActorHost { Services = services, Group = leads?.Group, Runner = leads?.Runner! });
+        ActorCatalog catalog, IServiceProvider? services, Action<Exception, string> onFailure) =>
+        NewDetachedMachine(catalog, new ActorHost { Services = services }, onFailure);
+
+    /// <summary>Creates such state machines for all groups of a copy, whose handlers can call each other.</summary>
+    public static (ActorClient Client, ActorStateMachine[] Machines) NewDetachedService(
+        ActorCatalog catalog, int groups, IServiceProvider services, IHandlerRunner runner, TimeSpan handlerTimeout,
+        Func<int, IRaftClient> clientOf, SlotRetryOptions retry)
+    {
+        var count = new GroupCount(catalog.Groups);
+        var router = new Router(count, clientOf, retry);
+        using var meter = new CallMeter(catalog, [.. Enumerable.Repeat("copy", groups)], "copy", retry.Clock);
+        var client = new ActorClient(catalog, router, meter, count).OfHandlers;
+        var host = new ActorHost { Services = services, Runner = runner, Calls = () => client, Routes = router.Routes };
+        host = host with { HandlerTimeout = handlerTimeout };
+        return (client, [.. Enumerable.Range(0, groups).Select(
+            number => NewDetachedMachine(catalog, host with { Group = number, Hold = new() }, (_, _) => { }))]);
+    }
 
     /// <exception cref="ActorDefinitionException">The journal does not fit the options.</exception>
     public async Task StartAsync()
@@ -123,8 +130,9 @@ internal sealed class ActorRuntime : ISetHost
             OnReplaced = copies => _process.KeepReplaced(number, copies),
             Calls = () => _process.CallsOfHandlers(Client.OfHandlers),
             Hold = HoldOf(number),
-            IsArchived = _process.Archiving is not null,
-            Resume = Resume,
+            DrainTime = DrainTimeOf(services),
+            OnRehearsalFailed = _actors.OnRehearsalFailed,
+            HeldDeliveries = _actors.HeldDeliveries,
             OnLeading = number == 0 ? Project : _ => { },
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>, () => Client.OfHandlers),
@@ -158,6 +166,16 @@ internal sealed class ActorRuntime : ISetHost
         }
     }
 
+    private static ActorStateMachine NewDetachedMachine(
+        ActorCatalog catalog, ActorHost host, Action<Exception, string> onFailure) =>
+        new(catalog, maxActive: 0, new RecentCommands(max: 0, () => TimeSpan.Zero), onFailure, host);
+
+    /// <summary>The rest of the host's time for a shutdown is for the transfer and the snapshots.</summary>
+    internal static TimeSpan DrainTimeOf(IServiceProvider services) =>
+        services.GetService<HostShutdown>()?.Timeout is { Ticks: >= 0, TotalDays: < 1 } time
+            ? time * 2 / 3
+            : ActorHost.DefaultDrainTime;
+
     private (ActorClient, ActorInspector) Open()
     {
         var access = new ActorAccess(_actors, _process, _groups.Set.Settings, _groups.Set.NameOf, ClientOf, _groups.Routes);
@@ -173,17 +191,6 @@ internal sealed class ActorRuntime : ISetHost
         _clients.GetOrAdd(group, static (number, groups) => groups.ClientOf(number), _groups);
 
     private CallHold HoldOf(int group) => _holds.GetOrAdd(group, _ => new CallHold());
-
-    private void Resume(OpenCommand open, Func<bool> isLeading, Action ended) =>
-        _process.Runner.Resume(() => _process.Run(async () =>
-        {
-            await _process.WaitAsync(_checked.Task).ConfigureAwait(false);
-            var refusal = await new CommandResumer(Client.Router).ResumeAsync(open, isLeading, _process.Stopping)
-                .ConfigureAwait(false);
-            if (refusal is not null && Entries.ParseCommand(open.Command.Memory)?.Call is { } call)
-                ActorLog.MessageLost(Log, ActorKey.Of(call.Kind, call.Name), call.Type, refusal);
-            ended();
-        }));
 
     private void Project(Func<bool> isLeading)
     {

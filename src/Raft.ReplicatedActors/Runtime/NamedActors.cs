@@ -33,5 +33,11 @@ internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyD
     /// <inheritdoc cref="ActorHost.LatestFormat"/>
     public int LatestFormat { get; init; } = Formats.Latest;
 
+    /// <inheritdoc cref="ActorHost.OnRehearsalFailed"/>
+    public Action<string>? OnRehearsalFailed { get; init; }
+
+    /// <inheritdoc cref="ActorHost.HeldDeliveries"/>
+    public int HeldDeliveries { get; init; } = ActorHost.DefaultHeldDeliveries;
+
     public MoveLimits MoveLimits { get; init; } = MoveLimits.Default;
 }

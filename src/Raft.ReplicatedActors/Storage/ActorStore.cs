@@ -28,6 +28,7 @@ internal sealed class ActorStore
         Actors = new StoredActors(Tables, Shapes);
         Inboxes = new Inboxes(Tables, Actors.Due);
         (Rows, Feeds) = (new CollectionRows(Tables, Shapes), new ChangeFeeds(Tables, Actors));
+        (Records, Releases) = (new StoredRecords(Tables), new RecordApplier(this));
         Events = new EventLogs(Tables, key => Actors.Find(key) is not null)
         {
             OnCounted = Shapes.OnEvent,
@@ -51,11 +52,15 @@ internal sealed class ActorStore
 
     public ChangeFeeds Feeds { get; }
 
+    public StoredRecords Records { get; }
+
+    public RecordApplier Releases { get; }
+
     public ProjectionPositions Projections { get; } = new();
 
-    /// <summary>The size of all states, events, inboxes, indexes, feeds and reminders with a date.</summary>
+    /// <summary>The size of all states, events, inboxes, indexes, feeds, records and reminders with a date.</summary>
     public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors))
-        + Events.Bytes + Inboxes.Bytes + Actors.Due.Bytes + Actors.Indexes.Bytes + Feeds.Bytes;
+        + Events.Bytes + Inboxes.Bytes + Actors.Due.Bytes + Actors.Indexes.Bytes + Feeds.Bytes + Records.Bytes;
 
     public ReceivedMessages Received { get; } = new();
 
@@ -113,13 +118,6 @@ internal sealed class ActorStore
                 $"the actors have version {version}, and this program has version {_catalog.Version}; start the newer program");
     }
 
-    /// <summary>Forgets the answers to a handler that has ended, and shuts out its earlier runs.</summary>
-    public void Release(Call release)
-    {
-        Calls.Release(release);
-        if (Slots.IsPrepared) Calls.ShutOutFormerOwners(release);
-    }
-
     /// <exception cref="InvalidOperationException">This release can't apply the entries that follow.</exception>
     public void RaiseFormat(int format) => Format = format <= Formats.Latest
         ? Math.Max(Format, format)
@@ -142,8 +140,8 @@ internal sealed class ActorStore
         if (Groups == _catalog.Groups) Affinity.OnStored(kind, name, Slots.Owners);
     }
 
-    public IStateCapture Capture() =>
-        new JoinedCapture(CaptureHead(), Actors.Capture(), Events.Capture(), Inboxes.Capture(), Rows.Capture(), Feeds.Capture());
+    public IStateCapture Capture() => new JoinedCapture(
+        CaptureHead(), Actors.Capture(), Events.Capture(), Inboxes.Capture(), Rows.Capture(), Feeds.Capture(), Records.Capture());
 
     public IStateCapture CaptureHead() => JoinedCapture.Of(Header());
 
@@ -153,6 +151,7 @@ internal sealed class ActorStore
         Actors.Summarize(totals);
         Events.Summarize(totals);
         Inboxes.Summarize(totals);
+        Records.Summarize(totals);
     }
 
     public void Resume(Totals totals)
@@ -161,6 +160,7 @@ internal sealed class ActorStore
         Actors.Resume(totals);
         Events.Resume(totals);
         Inboxes.Resume(totals);
+        Records.Resume(totals);
     }
 
     /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
@@ -195,6 +195,7 @@ internal sealed class ActorStore
         else if (actor.Inbox is { } inbox) Inboxes.Restore(actor.Key, inbox);
         else if (actor.Row is { } row) Rows.Restore(row);
         else if (actor.Change > 0) Feeds.Set(actor.Key, actor.Change);
+        else if (actor.Record is not null) Records.Restore(actor);
         else RestoreActor(actor);
     }
 

@@ -38,7 +38,10 @@ internal sealed class DecisionApplier(
         store.Parts.Clear();
         store.Calls.Expire(context.Time);
         store.Events.Expire(context.Time);
+        store.Records.Expire(context.Time);
         answer = default;
+        if (decision is { Record: not null, Changes.Count: 0 }) return Save(context, decision);
+        if (decision is { Accepted.IsEmpty: false }) return Accept(context, decision, out answer);
         if (decision is { Resync: not null }) return Resync(context, decision);
         if (decision is { Detach: not null }) return Detach(context, decision);
         if (decision is { Shapes.Count: > 0 }) return Record(decision.Shapes);
@@ -46,8 +49,13 @@ internal sealed class DecisionApplier(
         if (decision is { Sweep: { } sweep }) return Sweep(sweep);
         if (decision is { Opened: not null } or { Closed.IsEmpty: false, Changes.Count: 0 }) return Note(context, decision);
         var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
+        var record = decision?.Record is { } change ? store.Records.BaseOf(change) : null;
+
+        // A handler that has awaited commands is finished, whatever has become of its sender.
+        var isOpen = record?.Phase == RecordPhase.Open
+            || (store.Format >= Formats.Records && decision is { Closed.IsEmpty: false });
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
-            || !IsInOrder(decision.Changes[^1], envelope))
+            || !IsInOrder(decision.Changes[^1], isOpen ? null : envelope) || (decision.Record is not null && record is null))
         {
             context.IsVoid = true;
             return false;
@@ -56,23 +64,47 @@ internal sealed class DecisionApplier(
         if (decision.Date > 0) store.OnDecidedAt(decision.Date);
         if (!decision.Closed.IsEmpty) store.Calls.Open.Remove(decision.Closed);
         if (!decision.Attempt.IsEmpty) store.Attempts.Remove(ReceivedMessages.IdOf(decision.Attempt));
-        if (envelope is not null && Receive(context, envelope, decision) is { } first)
+        if (envelope is not null && Receive(context, envelope, decision, isOpen) is { } first)
         {
             answer = first.ToByteArray();
             return false;
         }
 
         var outcome = (Outcome.OutcomeOneofCase)decision.OutcomeCase;
+        if (record is not null) store.Records.Apply(decision.Record!, record, context.Time);
         for (var i = 0; i < decision.Changes.Count; i++)
             Apply(context, decision.Changes[i], i == decision.Changes.Count - 1 ? envelope : InTransaction, outcome);
-        for (var i = 0; i < decision.Effects.Count; i++) context.Emit(decision.Effects[i].Memory);
-        if (!decision.Release.IsEmpty) store.Release(Call.Parser.ParseFrom(decision.Release));
+        Send(context, decision);
+        store.Releases.ReviewDisplaced(context);
         answer = decision.Outcome.Memory;
         return true;
     }
 
     /// <summary>Stands for the sender of a call within a transaction.</summary>
     private static Call InTransaction { get; } = new() { Caller = new Caller() };
+
+    private void Send(CommandContext context, Decision decision)
+    {
+        for (var i = 0; i < decision.Effects.Count; i++) context.Emit(decision.Effects[i].Memory);
+        if (!decision.Release.IsEmpty) store.Releases.Release(context, Call.Parser.ParseFrom(decision.Release));
+    }
+
+    /// <summary>A record that waited for its next attempt may have been discarded meanwhile.</summary>
+    private bool Save(CommandContext context, Decision decision)
+    {
+        if (context.Term.Value != decision.Term || store.Records.BaseOf(decision.Record) is not { } former) return false;
+        store.Records.Apply(decision.Record, former, context.Time);
+        Send(context, decision);
+        return true;
+    }
+
+    private bool Accept(CommandContext context, Decision decision, out ReadOnlyMemory<byte> answer)
+    {
+        answer = Outcomes.Done(default).ToByteArray();
+        context.IsVoid = context.Term.Value != decision.Term;
+        if (!context.IsVoid) store.Received.IsNew(Call.Parser.ParseFrom(decision.Accepted));
+        return !context.IsVoid;
+    }
 
     /// <summary>Only its own leader knew which deletions precede the entry.</summary>
     private bool Resync(CommandContext context, Decision decision)
@@ -151,13 +183,16 @@ internal sealed class DecisionApplier(
 
     /// <summary>Remembers a command of an actor.</summary>
     /// <returns>The answer if it has come before, or comes too late; otherwise null.</returns>
-    private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
+    private Outcome? Receive(CommandContext context, Call envelope, Decision decision, bool isOpen)
     {
-        if (store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) return Outcomes.Done(default);
+        if ((store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) && !isOpen)
+            return Outcomes.Done(default);
         if (envelope.Delivered is { } span) store.Received.OnDelivered(envelope.Source, span);
-        if (store.Calls.AnswerTo(envelope) is { } first) return first;
-        var actor = store.Slots.IsPrepared ? ActorKey.Of(decision.Changes[^1].Kind, decision.Changes[^1].Name) : "";
-        if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time, actor);
+        if (!isOpen && store.Calls.AnswerTo(envelope) is { } first) return first;
+        if (envelope.Caller is null || (isOpen && store.Calls.Find(envelope.CallId) is not null)) return null;
+        var last = decision.Changes[^1];
+        var actor = store.Slots.IsPrepared || envelope.IsStep ? ActorKey.Of(last.Kind, last.Name) : "";
+        store.Calls.Add(envelope.CallId, decision.Outcome, context.Time, actor, envelope.IsStep);
         return null;
     }
 

@@ -27,6 +27,9 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     /// <summary>Learns of each change of the counts.</summary>
     public Action OnCounted { get; set; } = () => { };
 
+    /// <summary>The firings with records that their reminders have replaced or ended, until the entry is applied.</summary>
+    public Queue<(string Key, InboxMessage Message)> Displaced { get; } = new();
+
     public Inbox Of(string key) => new(_rows, key, _counts.Count > 0 ? _rows.SizeOf(key) : default);
 
     /// <summary>The keys of the actors that have messages, from one on, in order.</summary>
@@ -41,6 +44,7 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         var lane = (change.Tried ?? change.Kept).Lane;
         var replaces = change.Tried is not null || Lanes.ReminderOf(lane) is not null;
         var isApart = change.Kept is { } kept && kept.Lane != lane;
+        if (replaces && change.Tried is null) Displace(key, lane);
         if (replaces && Of(key).FirstOf(lane) is not null) ReplaceFirst(key, lane, isApart ? null : change.Kept);
         else if (change.Tried is null) Append(key, change.Kept);
         if (isApart) Append(key, change.Kept);
@@ -50,14 +54,14 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     public void OnCancelled(string key, string reminder)
     {
         if (Of(key) is { Count: > 0 } inbox && Lanes.OfReminder(reminder) is var lane && inbox.FirstOf(lane) is not null)
-            ReplaceFirst(key, lane, message: null);
+            ReplaceFirst(key, Displace(key, lane), message: null);
     }
 
     /// <summary>The reminders of an actor end with it.</summary>
     public void OnDeleted(string key)
     {
         var reminders = Of(key).LanesFrom(Lanes.OfReminder("")).TakeWhile(lane => Lanes.ReminderOf(lane) is not null);
-        foreach (var lane in reminders.ToArray()) ReplaceFirst(key, lane, message: null);
+        foreach (var lane in reminders.ToArray()) ReplaceFirst(key, Displace(key, lane), message: null);
     }
 
     /// <summary>Another build or version may handle what has waited for one.</summary>
@@ -73,13 +77,15 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     }
 
     /// <summary>Does what an operator has ordered. A message that is resent gets all attempts of its policy again.</summary>
-    public Outcome Resolve(CommandContext context, Call order)
+    public Outcome Resolve(CommandContext context, Call order, RecordApplier records)
     {
         var key = ActorKey.Of(order.Kind, order.Name);
         var found = _rows.FirstsWith(key, order.Resolve.Id).FirstOrDefault(first => first.Status != InboxStatus.Queued);
-        if (found is null) return Outcomes.Done(new ResolvedMessage().ToByteArray());
+        if (found is null || (order.Resolve.IsTold && !found.IsUntold)) return Outcomes.Done(new ResolvedMessage().ToByteArray());
         var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
+        resent.IsUntold = false;
         ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);
+        if (order.Resolve.IsDiscarded) records.OnDiscarded(context, key, found);
         if (order.Resolve.IsDiscarded && Lanes.RefusalOf(Inbox.CallOf(found), order.Origin) is { } back)
             context.Emit(back.Memory);
         return Outcomes.Done(new ResolvedMessage { IsFound = true }.ToByteArray());
@@ -132,6 +138,12 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     }
 
     public IStateCapture Capture() => _rows.Capture();
+
+    private string Displace(string key, string lane)
+    {
+        if (Of(key).FirstOf(lane) is { Record.IsEmpty: false } message) Displaced.Enqueue((key, message));
+        return lane;
+    }
 
     private void Append(string key, InboxMessage message)
     {

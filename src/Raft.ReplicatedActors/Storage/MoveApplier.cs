@@ -38,6 +38,7 @@ internal sealed class MoveApplier(ActorStore store)
         {
             if (store.Events.Take(key, slot) is { } events) data.Actors.Add(new StoredActor { Key = key, Events = events });
             if (store.Inboxes.Take(key) is { } inbox) data.Actors.Add(new StoredActor { Key = key, Inbox = inbox });
+            data.Actors.Add(store.Records.Take(key));
             if (store.Actors.Find(key) is not { } record) continue;
             data.Actors.Add(record.ToStored(key));
             data.Actors.Add(store.Rows.Take(record.Rows).Select(row => new StoredActor { Row = row }));
@@ -116,6 +117,7 @@ internal sealed class MoveApplier(ActorStore store)
             foreach (var reminder in actor.Reminders.Where(reminder => reminder.Due > 0))
                 reminder.Due = Math.Max(1, reminder.Due + later);
             foreach (var stored in actor.Events?.Events ?? []) stored.Expires += later;
+            if (actor.Record?.Head is { AnswerUntil: > 0 and < long.MaxValue } head) head.AnswerUntil += later;
             store.Restore(actor);
         }
 

@@ -3,18 +3,12 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Storage;
 
-/// <summary>The commands that a restore to this moment would have to finish (docs/design/archive.md).</summary>
+/// <summary>The commands that release 0.5 has noted as under way. The first leader that keeps records finishes them.</summary>
 internal sealed class OpenCommands
 {
-    /// <summary>At this size, handlers wait before their first call.</summary>
-    private const int MaxBytes = 64 << 20;
-
     private readonly SortedDictionary<Guid, OpenCommand> _all = [];
-    private long _bytes;
 
     public int Count => _all.Count;
-
-    public bool IsFull => _bytes >= MaxBytes;
 
     public IEnumerable<OpenCommand> All => _all.Values;
 
@@ -28,17 +22,13 @@ internal sealed class OpenCommands
         {
             // An awaited command names its caller's term, and a former one is refused.
             var bytes = command.Key.Length == 0 ? command.Command : first.Command;
-            _bytes -= first.Command.Length;
             command = new OpenCommand(first) { Revision = command.Revision, Command = bytes };
         }
 
-        (_all[id], _bytes) = (command, _bytes + command.Command.Length);
+        _all[id] = command;
     }
 
-    public void Remove(ByteString id)
-    {
-        if (_all.Remove(ReceivedMessages.IdOf(id), out var command)) _bytes -= command.Command.Length;
-    }
+    public void Remove(ByteString id) => _all.Remove(ReceivedMessages.IdOf(id));
 
     public void Export(SnapshotHeader shared, SlotRange slots)
     {
@@ -54,7 +44,6 @@ internal sealed class OpenCommands
     public void Restore(SnapshotHeader header)
     {
         _all.Clear();
-        _bytes = 0;
         Import(header);
     }
 }

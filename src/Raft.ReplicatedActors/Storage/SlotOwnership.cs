@@ -77,11 +77,8 @@ internal sealed class SlotOwnership
         _sinceCutoff.Raise(slots, 1);
     }
 
-    /// <summary>A backup is about to begin.</summary>
+    /// <inheritdoc cref="AnsweredCalls.Cutoff"/>
     public void OnCutoff() => _sinceCutoff = new SlotMap();
-
-    /// <summary>Whether a backup has begun since a slot arrived.</summary>
-    public bool IsCutOff(int slot) => HasArrived(slot) && _sinceCutoff[slot] == 0;
 
     public GroupSlots Describe(int version) =>
         new() { IsPrepared = IsPrepared, Version = version, Owners = Owners.ToRuns(), Moves = Moves, Outgoing = Outgoing };

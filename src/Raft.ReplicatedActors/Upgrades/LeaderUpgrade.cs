@@ -61,7 +61,10 @@ internal sealed class LeaderUpgrade(
     {
         if (store.Version == 0)
         {
-            if (first is not null) AppendVersionUpgrade(first.Groups, first.Version, Format);
+            // The handlers of a new service must work although a member has yet to start.
+            var format = Math.Min(leader.Members.FormatOfHeard, scheduler.Host.LatestFormat);
+            var isNewService = scheduler.Host.Group < first?.Groups && format == scheduler.Host.LatestFormat;
+            if (first is not null) AppendVersionUpgrade(first.Groups, first.Version, isNewService ? format : Format);
         }
         else if (!leader.Members.ConfirmState) Compare();
         else AppendVersionUpgrade(store.Groups, store.Version, format: 0);

@@ -93,6 +93,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// </summary>
     public bool MayAvoidLeading { get; internal set; }
 
+    /// <summary>Whether it has avoided leading since its start, because its group had an earlier format.</summary>
+    internal bool AwaitedFormat { get; set; }
+
     /// <summary>When its process last kept it from campaigning, because a recovery may have replaced its cluster.</summary>
     internal TimeSpan HeldBackAt { get; set; }
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
@@ -19,6 +20,17 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
     }
 
     public int LatestFormat => _machine.LatestFormat;
+
+    public bool AvoidsLeading
+    {
+        get
+        {
+            if (_machine.AvoidsLeading) _node?.View.AwaitedFormat = true;
+            return _machine.AvoidsLeading;
+        }
+    }
+
+    public IRunningHandlers? Running => _machine.Running;
 
     public void Attach(IOutbox outbox) => _machine.Attach(outbox);
 
@@ -59,6 +71,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);
 
+        public TimeSpan MemoryOf(bool hasKey) => leader.MemoryOf(hasKey);
+
         public void Measure(LaneSizes sizes) => leader.Measure(sizes);
 
         public void Append(ReadOnlyMemory<byte> entry)
@@ -82,8 +96,6 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         public bool HasKey => command.HasKey;
 
         public bool IsRepeated => command.IsRepeated;
-
-        public TimeSpan Age => command.Age;
 
         public TraceParent? Trace => command.Trace;
 

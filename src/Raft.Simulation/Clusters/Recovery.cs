@@ -12,10 +12,7 @@ internal sealed class Recovery(SimulatedWorld world)
 {
     public const string Name = "recovery";
 
-    /// <summary>The time after the last fault within which the cluster must elect, commit, converge and serve.</summary>
-    private static readonly TimeSpan RecoveryBound = TimeSpan.FromSeconds(60);
-
-    /// <summary>The number of requests per client that must be done in that time.</summary>
+    /// <summary>The number of requests per client that must be done after the last fault.</summary>
     private const int RequestsInPeace = 3;
 
     /// <summary>The number of client requests in that time, in addition to the plan's.</summary>
@@ -23,7 +20,9 @@ internal sealed class Recovery(SimulatedWorld world)
 
     private TimeSpan _bound;
 
-    private static string Fact => $"the last fault ended {RecoveryBound.TotalSeconds:0} s ago";
+    private TimeSpan RecoveryBound => world.Groups[0].Workload.RecoveryTime;
+
+    private string Fact => $"the last fault ended {RecoveryBound.TotalSeconds:0} s ago";
 
     /// <summary>Describes the nodes of a group.</summary>
     public static string StatesOf(SimulatedGroup group) => string.Join(", ", group.Nodes.Select(n => n.View.State is var s

@@ -167,6 +167,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     {
         _incarnations++;
         var settings = (_loss is null ? Settings : Settings.With(_loss)).CampaigningIf(MayCampaign);
+        if (Group.Workload is IDecidingWorkload) return settings.Attach(settings.Attached with { Jobs = new LeaderJobs() });
         if (!Group.Workload.HasLeaderJobs) return settings;
         var job = Job = new SimulatedJob(Group, Group.Random($"job {Name} {_incarnations}"));
         View.IsJobRunning = () => job.IsRunning;

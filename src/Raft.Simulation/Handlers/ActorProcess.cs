@@ -124,12 +124,12 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     }
 
     public async Task<Outcome> SendAsync(
-        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop, LocalSender? local = null)
     {
         var endWait = _runner.Waits.Begin();
         try
         {
-            return await ((ICallSender)Client).SendAsync(call, key, consistency, cancellationToken).ConfigureAwait(false);
+            return await ((ICallSender)Client).SendAsync(call, key, consistency, stop, local).ConfigureAwait(false);
         }
         finally
         {

@@ -9,6 +9,7 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Storage;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Workloads;
@@ -37,7 +38,21 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public virtual IEnumerable<WorkloadRule> Rules => [_replicas.Rule];
 
     /// <inheritdoc/>
-    public virtual string? Unfinished => null;
+    public virtual string? Unfinished
+    {
+        get
+        {
+            ActorStore[] stores = _first == this ? [.. FinalMachines.OfType<ActorStateMachine>().Select(one => one.Store)] : [];
+            if (stores.SelectMany(store => store.Records.Open).FirstOrDefault().Actor is { } actor)
+                return $"a handler of {actor} stays open";
+
+            // A record that waits for another attempt may still need the answers to its commands.
+            return stores.Any(store => store.Calls.KeptCount > 0)
+                && !stores.SelectMany(store => store.Records.All).Any(row => row.Record.Head is { Owed.Count: > 0 })
+                ? "the answer to an awaited command is never released"
+                : null;
+        }
+    }
 
     protected SimulatedGroup Group { get; private set; } = null!;
 
@@ -134,6 +149,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         // A simulation must not write to a real database.
         Projections = [],
         MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
+        HeldDeliveries = process.Number % 3,
     };
 
     /// <summary>Returns the groups as a process has them.</summary>
@@ -221,6 +237,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         { HasStartFeed: true } => $"note the changes of {command.StartFeed}",
         { SaveProjection: { } projection } => $"save the position of {projection.Name}",
         { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
+        { Decision.Record: { } record } => $"{record.Actor}: steps of its handler",
+        { Decision.Accepted.IsEmpty: false } => "accept a message",
         { Decision: not null } or { Part: not null } => "part of an outcome",
         { VersionUpgrade: not null } => "upgrade the version",
         { Format: > 0 } => "raise the format",
@@ -228,7 +246,6 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         { Survived: not null } => "forget harmless attempts",
         { Start: not null } => "start",
         { Compare: not null } => "compare the replicas",
-        { HasCutoff: true } => "shut out interrupted commands",
         _ => "raise the version",
     };
 }

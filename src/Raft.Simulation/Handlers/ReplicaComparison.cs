@@ -8,7 +8,7 @@ using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Handlers;
 
-/// <summary>After the same entry, all nodes have the same actors: bytes, revisions, reminders and inboxes.</summary>
+/// <summary>After the same entry, all nodes have the same actors: bytes, revisions, reminders, inboxes and records.</summary>
 /// <param name="group">The group.</param>
 internal sealed class ReplicaComparison(SimulatedGroup group)
 {
@@ -16,6 +16,7 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
 
     private readonly Dictionary<LogIndex, (NodeId Node, (string Key, ActorRecord Record)[] Actors)> _first = [];
     private readonly Dictionary<LogIndex, (string Key, InboxMessage Message)[]> _inboxes = [];
+    private readonly Dictionary<LogIndex, StoredActor[]> _records = [];
 
     public WorkloadRule Rule { get; } = new("replicas are equal", group);
 
@@ -25,7 +26,9 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
         (string Key, ActorRecord Record)[] actors = [.. machine.Actors];
         (string Key, InboxMessage Message)[] kept =
             [.. machine.Inboxes.KeysFrom("").SelectMany(key => machine.Inboxes.Of(key).All, (key, message) => (key, message))];
+        StoredActor[] records = [.. machine.Store.Records.All];
         _inboxes.TryAdd(index, kept);
+        _records.TryAdd(index, records);
         if (_first.TryAdd(index, (node.Id, actors))) return true;
         var (other, expected) = _first[index];
         var at = 0;
@@ -34,6 +37,8 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
             Rule.Violated($"after entry {index}, {other} has {Text(expected, at)}", $"{node} has {Text(actors, at)}");
         else if (!kept.SequenceEqual(_inboxes[index]))
             Rule.Violated($"after entry {index}, {other} keeps [{Text(_inboxes[index])}]", $"{node} has [{Text(kept)}]");
+        else if (!records.SequenceEqual(_records[index]))
+            Rule.Violated($"after entry {index}, {other} has {_records[index].Length} rows of records", $"{node} has others");
         return false;
     }
 

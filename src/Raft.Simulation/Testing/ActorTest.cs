@@ -34,6 +34,18 @@ public sealed class ActorTest
         return _run.AdvanceAsync(time);
     }
 
+    /// <summary>
+    /// Makes a call, and kills both its caller and the leader as soon as a handler has begun to await a command. Returns when the
+    /// group has finished that handler by itself. Other calls that are under way end with an unknown outcome.
+    /// </summary>
+    /// <param name="call">Makes the call.</param>
+    /// <exception cref="Scenarios.ScenarioException">No handler has awaited a command.</exception>
+    public Task LoseCallerAsync(Func<Task> call)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        return _run.LoseCallerAsync(call);
+    }
+
     /// <summary>Waits until all messages between actors, events for subscribers and effects have been delivered.</summary>
     public Task SettleAsync() => _run.AdvanceAsync(TimeSpan.Zero);
 }

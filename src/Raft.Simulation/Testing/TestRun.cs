@@ -1,6 +1,8 @@
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
@@ -35,6 +37,10 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
 
     private readonly List<(Func<bool> IsMet, TaskCompletionSource Met)> _waits = [];
+
+    /// <summary>Those waits that are for the answers to requests.</summary>
+    private readonly HashSet<Task> _requests = [];
+    private readonly List<string> _differences = [];
     private readonly SimulatedWorld _world;
     private readonly Failovers? _failovers;
     private readonly CallMeter _meter;
@@ -50,7 +56,7 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         _world = new SimulatedWorld(seed ?? 1, new WorldOptions(
             [.. Enumerable.Range(1, count).Select(group => SimulatedSettings.Of(nodes, $"{hocon}\nraft.group = g{group}"))],
             Clients: 1,
-            () => new TestWorkload(program, Failures),
+            () => new TestWorkload(program, Failures, _differences),
             ThinkTime: TimeSpan.FromMilliseconds(1),
             int.MaxValue,
             new Latency(TimeSpan.FromMicroseconds(100), TimeSpan.FromMicroseconds(400)),
@@ -65,7 +71,7 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             this,
             _world.Groups[0].Settings,
             group => _world.Groups[group].Settings.Group.Value,
-            group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAsync),
+            group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAnsweredAsync),
             new SlotRoutes());
         (Client, _meter) = (access.Client, access.Meter);
         Messages = new FailedMessages(access.Client.Catalog, access.Router);
@@ -86,6 +92,10 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
 
     public IServiceProvider Services { get; }
 
+    private TestWorkload Workload => (TestWorkload)_world.Groups[0].Workload;
+
+    private bool IsSettled => _world.Groups.All(group => group.Effects!.AreDelivered) && Workload.GroupWithOpenHandler < 0;
+
     /// <summary>Runs a test, and throws what it throws.</summary>
     /// <exception cref="ViolationException">A check of the simulation has failed.</exception>
     /// <exception cref="ScenarioException">The test waits for something that does not come.</exception>
@@ -101,12 +111,14 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         _world.RunUntil(Now + _world.Groups[0].Settings.HeartbeatInterval);
         var running = test(new ActorTest(this));
         while (!running.IsCompleted) ResumeNext();
+        RequireNoDifference();
         if (running.Exception is { InnerException: { } failure }) ExceptionDispatchInfo.Throw(failure);
         running.GetAwaiter().GetResult();
         _failovers?.IsOver = true;
         _world.IsLoaded = true;
         new Recovery(_world).Run(settle: null);
         foreach (var group in _world.Groups) group.Observer.End();
+        RequireNoDifference();
     }
 
     public async Task AdvanceAsync(TimeSpan time)
@@ -114,9 +126,39 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         await PauseAsync(time).ConfigureAwait(false);
         await WhenAsync(() => _world.Groups.All(HasLeader)).ConfigureAwait(false);
         await PauseAsync(Moment).ConfigureAwait(false);
-        await WhenAsync(() => _world.Groups.All(group => group.Effects!.AreDelivered)).ConfigureAwait(false);
-        if (_world.Groups[0].Workload is TestWorkload { IsProjected: false } workload)
-            await WhenAsync(() => workload.IsProjected).ConfigureAwait(false);
+        await WhenAsync(() => IsSettled).ConfigureAwait(false);
+        if (!Workload.IsProjected) await WhenAsync(() => Workload.IsProjected).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="ActorTest.LoseCallerAsync"/>
+    public async Task LoseCallerAsync(Func<Task> call)
+    {
+        await AdvanceAsync(TimeSpan.Zero).ConfigureAwait(false);
+        var called = call();
+        await WhenAsync(() => Workload.GroupWithOpenHandler >= 0 || (called.IsCompleted && IsSettled)).ConfigureAwait(false);
+        if (Workload.GroupWithOpenHandler < 0)
+        {
+            await called.ConfigureAwait(false);
+            throw new ScenarioException("No handler of the call has awaited a command, so there was no moment to interrupt it.");
+        }
+
+        var nodes = _world.Groups[Workload.GroupWithOpenHandler].Nodes;
+        foreach (var node in nodes.Where(node => node.View.State is { IsRunning: true, Role: RaftRole.Leader }).ToArray())
+        {
+            node.Host.Crash("the loss of a caller");
+            node.Host.Start("the loss of a caller");
+        }
+
+        foreach (var client in _world.Groups.Select(group => group.Clients[0]))
+        {
+            client.Process!.Kill();
+            client.Start();
+        }
+
+        var lost = _waits.FindAll(wait => _requests.Contains(wait.Met.Task));
+        _waits.RemoveAll(lost.Contains);
+        foreach (var (_, met) in lost) met.SetException(new OutcomeUnknownException("The test has lost the caller."));
+        await AdvanceAsync(TimeSpan.Zero).ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -126,8 +168,21 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
     }
 
     private static bool HasLeader(SimulatedGroup group) => group.Nodes.Any(node =>
-        node.View.State is { IsRunning: true, Role: Actors.Protocol.RaftRole.Leader } state
+        node.View.State is { IsRunning: true, Role: RaftRole.Leader } state
             && state.LastApplied == state.LastIndex);
+
+    private void RequireNoDifference()
+    {
+        if (_differences is [var first, ..])
+            throw new ScenarioException($"A test runs each handler twice that awaits a command, as a failover may. {first}");
+    }
+
+    private Task WhenAnsweredAsync(Func<bool> isMet)
+    {
+        var answered = WhenAsync(isMet);
+        _requests.Add(answered);
+        return answered;
+    }
 
     private IActorRef ActorFor(SimulatedGroup group)
     {
@@ -163,6 +218,7 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
                 + "effects or projected changes that are never delivered.");
         var met = _waits[next].Met;
         _waits.RemoveAt(next);
+        _requests.Remove(met.Task);
         met.SetResult();
     }
 }

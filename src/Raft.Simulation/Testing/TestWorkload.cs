@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
@@ -11,9 +12,14 @@ namespace Raft.Simulation.Testing;
 /// <summary>The actors of a test. Its handlers may fail, and its effects and projections reach their receivers.</summary>
 /// <param name="program">The actors.</param>
 /// <param name="failures">Gets the exceptions of the handlers.</param>
-internal sealed class TestWorkload(ActorProgram program, List<Exception> failures) : ActorWorkload(program)
+/// <param name="differences">Gets why the second run of a handler differs from its first.</param>
+internal sealed class TestWorkload(ActorProgram program, List<Exception> failures, List<string> differences)
+    : ActorWorkload(program)
 {
     private readonly ReplicatedActorsOptions _options = program.Catalogs.Options;
+
+    /// <summary>The number of a group with a handler that it must finish; -1 if there is none.</summary>
+    public int GroupWithOpenHandler => Array.FindIndex(FinalMachines, machine => machine.Store.Records.OpenCount > 0);
 
     /// <summary>Whether each projection has got all changes.</summary>
     public bool IsProjected => _options.Projections.All(projection =>
@@ -26,6 +32,8 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
     public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with
     {
         MaxActiveActors = _options.MaxActiveActors,
+        OnRehearsalFailed = differences.Add,
+        HeldDeliveries = ActorHost.DefaultHeldDeliveries,
 
         // Their polls would be nearly all the work of a simulated day.
         Projections = Group.Nodes.Count > 1

@@ -53,6 +53,9 @@ public abstract class Workload
     /// </summary>
     internal virtual bool HasLeaderTasks => false;
 
+    /// <summary>The time after the last fault within which the cluster must elect, commit, converge and serve.</summary>
+    internal virtual TimeSpan RecoveryTime => TimeSpan.FromMinutes(1);
+
     /// <summary>Whether each leader runs a job, for which a transfer waits.</summary>
     internal virtual bool HasLeaderJobs => false;
 

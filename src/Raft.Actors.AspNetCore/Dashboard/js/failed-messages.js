@@ -83,17 +83,17 @@ export class FailedMessages {
 
   /** The attributes make a row of another message a new row, so that no button keeps the former one's action. */
   #rowOf(failed) {
-    const { id, kind, name, message, status, error, content, contentBytes, sender, reminder } = failed;
+    const { id, kind, name, message, status, error, content, contentBytes, sender, reminder, steps = [] } = failed;
     const aside = textContent => make("div", { className: "aside", textContent });
     const cell = (textContent, ...more) => make("td", {}, make("div", { textContent }), ...more);
     const text = content ?? `Base64: ${contentBytes}`;
     return make("tr", { "data-id": id, "data-kind": kind, "data-name": name },
       make("td", {},
         make("a", { href: addressOf("actors", kind, name), textContent: `${kind} ${name}` }),
-        aside(reminder !== null ? `reminder ${reminder}` : `from ${sender ?? "an actor"}`)),
+        aside(reminder !== null ? `reminder ${reminder}` : `from ${sender ?? "a caller"}`)),
       cell(message, make("code", { textContent: text.length > maxContent ? `${text.slice(0, maxContent)}…` : text })),
       cell(status, aside(historyOf(failed))),
-      cell(error),
+      cell(error, ...steps.map(step => aside(`awaited ${step}`))),
       mayChange ? make("td", {}, make("div", { className: "buttons" },
         button("Resend", () => this.#order(() => resend(failed))),
         button("Discard", () => this.#order(() => discard(failed)), { className: "danger" }))) : null);

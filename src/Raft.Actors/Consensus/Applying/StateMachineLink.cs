@@ -112,7 +112,8 @@ internal sealed class StateMachineLink(
 
     /// <summary>Whether another node should lead. A leader that decides would give its state to all replicas.</summary>
     public bool IsUnfit =>
-        integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted) || IsLost || Quota.IsStoreShort;
+        integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted) || IsLost || Quota.IsStoreShort
+        || Capabilities.Deciding?.AvoidsLeading == true;
 
     /// <summary>Logs the progress of recovery.</summary>
     public RecoveryLog Recovery => recovery;

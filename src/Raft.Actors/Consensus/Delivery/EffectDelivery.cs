@@ -37,7 +37,6 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     /// <summary>The effects that are in progress, have failed, wait in their lane, or are about to be removed.</summary>
     private ImmutableHashSet<Guid> _taken = [];
     private bool _leads;
-    private TimeSpan _leadsSince;
     private bool _isAsking;
     private int _round;
     private bool _mustAskAgain;
@@ -75,7 +74,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    private bool IsHeld => _holders.Count > 0 && _calls?.NeedsEffects != true;
+    private bool IsHeld => _holders.Count > 0;
 
     private int Room => _settings.MaxEffectsInProgress - _inProgress.Count;
 
@@ -99,7 +98,6 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void BeginToLead()
     {
         (_leads, _isAsking) = (true, false);
-        _leadsSince = Now;
         Ask();
     }
 
@@ -299,17 +297,11 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         if (hold.Milliseconds > 0 && (answer.WasHeld || _holders.Count < MaxHolds))
         {
             _holders.Add(hold.Holder);
-            if (_calls is not null) answer = new CallHolding(_calls, _settings).Hold(hold.Freezes, Now - _leadsSince, answer);
+            answer = answer with { Obstacle = _calls?.Hold(hold.Freezes) ?? "" };
             Timers.StartSingleTimer(ended, ended, TimeSpan.FromMilliseconds(Math.Min(hold.Milliseconds, MaxHoldMilliseconds)));
         }
 
         Sender.Tell(answer);
-        if (_calls?.NeedsEffects == true)
-        {
-            RemoveDelivered();
-            Ask();
-        }
-
         if (hold.Milliseconds > 0) return;
         Timers.Cancel(ended);
         EndHold(hold.Holder);

@@ -6,25 +6,10 @@ namespace Raft.Actors.Delivery;
 /// </summary>
 internal interface IHeldCalls
 {
-    /// <summary>Whether an earlier leader may have made calls for a command that its client sends again.</summary>
-    bool MayHavePredecessor { get; }
-
-    /// <summary>
-    /// Whether a command that must end before the freeze waits for effects. No snapshot has been taken then, so they may go on.
-    /// </summary>
-    bool NeedsEffects => false;
-
-    /// <summary>A hold begins or goes on: no further command begins to call, and those that have begun may end.</summary>
-    /// <param name="freezes">Whether the snapshots follow. If all is finished, no call or answer gets through any more.</param>
-    /// <returns>What is unfinished, or has come since the freeze, as a clause; null for nothing.</returns>
+    /// <summary>A hold begins or goes on.</summary>
+    /// <param name="freezes">Whether the snapshots follow, so that no call or answer may get through any more.</param>
+    /// <returns>What stands in the way, as a clause; null for nothing.</returns>
     string? Hold(bool freezes);
-
-    /// <summary>
-    /// Has the log say, once in a term, that a command which can call is not run again if it is this old now. A backup may have
-    /// only a part of its work, so it must not succeed later.
-    /// </summary>
-    /// <returns>Whether that is applied; until then the caller asks again.</returns>
-    bool CutOff(TimeSpan age);
 
     /// <summary>The last hold has ended, if there was one.</summary>
     void Open();

@@ -52,7 +52,8 @@ internal sealed class FormatGate(
     }
 
     /// <summary>Sums up the reports for a state machine that decides, which appends its own entry.</summary>
-    public MemberReports Reports() => new(Common(ofSilent: default).Version);
+    public MemberReports Reports() =>
+        new(Common(ofSilent: default).Version) { FormatOfHeard = Common(ofSilent: machine.Features).Version };
 
     /// <summary>Whether a command needs an entry before it, which would keep the target of a transfer from catching up.</summary>
     public bool MustWait(Proposal proposal) => transfer.IsUnderWay && NewVersionOf(proposal) is not null;

@@ -19,6 +19,9 @@ internal sealed class LeaderTransfer(
     /// <summary>Until when a transfer waits for the work; null unless this leader has closed the jobs.</summary>
     private TimeSpan? _workDeadline;
 
+    /// <summary>The end of the running handlers, once the transfer waits for that.</summary>
+    private Task? _handlers;
+
     public bool IsUnderWay => transfer.IsUnderWay;
 
     /// <summary>Whether this leader has sent <see cref="TimeoutNow"/> in its term.</summary>
@@ -92,23 +95,24 @@ internal sealed class LeaderTransfer(
     private void BeginTransfer(NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
         transfer.Begin(target, requesters);
-        _workDeadline = node.Now + node.Settings.LeaderWorkTimeout;
+        (_workDeadline, _handlers) = (node.Now + node.Settings.LeaderWorkTimeout, null);
         Jobs?.Close();
         PursueTransfer();
-        if (transfer.AwaitsWork)
-            node.Schedule(TransferDeadline.Instance, node.Settings.LeaderWorkTimeout + node.Settings.ElectionTimeoutMax);
+        var workTime = node.Settings.LeaderWorkTimeout + (Jobs?.Handlers?.Limit ?? TimeSpan.Zero);
+        if (transfer.AwaitsWork) node.Schedule(TransferDeadline.Instance, workTime + node.Settings.ElectionTimeoutMax);
     }
 
     /// <returns>False while the transfer waits for the work.</returns>
     private bool TryHoldCommands()
     {
-        if (Jobs is { AreRunning: true })
+        if (_handlers is null && Jobs is { AreRunning: true })
         {
             if (node.Now < _workDeadline) return false;
             node.Logger.Warning(LeaderJobs.Overdue(node.Settings));
             Jobs.ReportOverdue(node.Settings.LeaderWorkTimeout);
         }
 
+        if ((_handlers ??= Jobs?.Handlers?.DrainAsync()) is { IsCompleted: false }) return false;
         recordTime();
         transfer.AwaitsWork = false;
         node.Schedule(TransferDeadline.Instance, node.Settings.ElectionTimeoutMax);

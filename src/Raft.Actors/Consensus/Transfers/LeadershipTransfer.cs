@@ -76,6 +76,7 @@ internal sealed class LeadershipTransfer(RaftSettings settings, Func<bool> isUnf
     {
         if (Target is not { } target) return;
         Target = null;
+        settings.Attached.Jobs?.OnTransferEnded();
         foreach (var requester in _requesters)
         {
             if (leader == target) requester.Tell(new LeadershipTransferred(settings.NodeId, target, term));

@@ -23,6 +23,9 @@ internal sealed class LeaderJobs
     /// <summary>Whether a job ignores its cancellation, so that it could not begin again if the node led.</summary>
     public bool IsStuck => _isStuck;
 
+    /// <summary>Those of the node's newest term. They end after the jobs, which may still send commands.</summary>
+    public IRunningHandlers? Handlers { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a job has begun and not ended.</summary>
     public bool AreRunning
     {
@@ -74,6 +77,12 @@ internal sealed class LeaderJobs
         {
             foreach (var job in _running) Report(job, $"Work for the leader has not ended within {limit.TotalSeconds} s.");
         }
+    }
+
+    /// <summary>A transfer is over, whoever leads now.</summary>
+    public void OnTransferEnded()
+    {
+        if (!Volatile.Read(ref _isEnding)) Handlers?.Resume();
     }
 
     /// <summary>The node was elected.</summary>

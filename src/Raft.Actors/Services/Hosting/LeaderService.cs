@@ -23,33 +23,8 @@ namespace Raft.Actors.Hosting;
 /// </code>
 /// </example>
 /// <param name="group">The group. In a service with several, name it with <c>[FromKeyedServices]</c>.</param>
-public abstract class LeaderService(RaftGroup group) : BackgroundService, IHostedLifecycleService
+public abstract class LeaderService(RaftGroup group) : BackgroundService
 {
-    private bool _isHostStopping;
-
-    /// <summary>A host stops its services one by one, so the first ends the work of all, within one time limit.</summary>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public override async Task StopAsync(CancellationToken cancellationToken)
-    {
-        if (_isHostStopping)
-            await group.EndAllWorkAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await base.StopAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-#pragma warning disable CA1033 // A derived class that needs these implements the interface itself.
-    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken)
-    {
-        _isHostStopping = true;
-        return Task.CompletedTask;
-    }
-
-    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-#pragma warning restore CA1033
-
     /// <summary>
     /// The work of the leader. When it returns, it does not run again in this process; when it throws, it is retried.
     /// </summary>

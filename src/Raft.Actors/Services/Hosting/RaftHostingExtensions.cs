@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Archives;
 using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
@@ -190,6 +191,8 @@ public static class RaftHostingExtensions
     /// <summary>Registers the replica of each group whose state machine's class no other group has, by that class.</summary>
     private static void StartGroups(ActorSystem system, IActorRegistry registry)
     {
+        var lifetime = ServiceRuntime.ServicesOf(system).GetService<IHostApplicationLifetime>();
+        RunningGroups.Of(system).HostStopping = lifetime?.ApplicationStopping ?? default;
         var groups = RaftGroups.Get(system).Runtime.StartGroups().ToLookup(group => group.StateMachine);
         foreach (var sole in groups.Where(alike => alike.Count() == 1)) registry.TryRegister(sole.Key, sole.Single().Group.Node);
     }

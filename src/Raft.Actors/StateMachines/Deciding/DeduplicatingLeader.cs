@@ -69,6 +69,9 @@ internal sealed class DeduplicatingLeader(
     public bool KeepsKeysFrom(TimeSpan time) => state.Sessions.KeepsKeysFrom(time, LogTime);
 
     /// <inheritdoc/>
+    public TimeSpan MemoryOf(bool hasKey) => hasKey ? settings.IdempotencyKeyLifetime : settings.SessionTimeout;
+
+    /// <inheritdoc/>
     public void Measure(LaneSizes sizes) => state.Outbox.Measure(sizes, LogTime);
 
     public void OnAccepted(IReadOnlyList<RelayedCommand> commands)
@@ -143,6 +146,7 @@ internal sealed class DeduplicatingLeader(
     {
         _hasBegun = true;
         machine.BeginTerm(this);
+        settings.Attached.Jobs?.Handlers = machine.Running;
     }
 
     private void Offer(PendingCommand command)

@@ -36,6 +36,9 @@ internal interface IDecidingLeader
     /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
     bool KeepsKeysFrom(TimeSpan time);
 
+    /// <summary>For how long a client can repeat a command, with an idempotency key or without, and get its answer.</summary>
+    TimeSpan MemoryOf(bool hasKey);
+
     /// <summary>Keeps the sizes of the lanes of the outbox up to date, until the term ends.</summary>
     void Measure(LaneSizes sizes);
 
@@ -46,4 +49,8 @@ internal interface IDecidingLeader
 /// <summary>What the members have told the leader in this term.</summary>
 /// <param name="Format">The newest format that all of them have said they can apply; 0 while one has not answered.</param>
 /// <param name="ConfirmState">Whether they have compared their states, and no majority differs from the leader.</param>
-internal sealed record MemberReports(int Format, bool ConfirmState = false);
+internal sealed record MemberReports(int Format, bool ConfirmState = false)
+{
+    /// <summary>The same for the members that have answered.</summary>
+    public int FormatOfHeard { get; init; } = Format;
+}

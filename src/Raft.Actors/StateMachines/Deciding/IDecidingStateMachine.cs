@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 
@@ -17,6 +18,12 @@ internal interface IDecidingStateMachine : IStateMachine
 
     /// <summary>The newest format of decisions that this release applies. Read on the node's thread; it never changes.</summary>
     int LatestFormat => 0;
+
+    /// <summary>Whether another node should lead if one can. Read on the node's thread.</summary>
+    bool AvoidsLeading => false;
+
+    /// <summary>What a planned change of the leader lets end, during a term; null for nothing.</summary>
+    IRunningHandlers? Running => null;
 
     /// <summary>Gives it the group's undelivered effects, to read them between entries too.</summary>
     void Attach(IOutbox outbox)

@@ -25,9 +25,6 @@ internal interface IPendingCommand
     /// <summary>Whether the client says that a node may have begun to decide an earlier attempt.</summary>
     bool IsRepeated { get; }
 
-    /// <summary>If so: how long ago the client got the command, or last heard that a node works on it.</summary>
-    TimeSpan Age { get; }
-
     /// <summary>The span of the client's request; null if it is not traced.</summary>
     TraceParent? Trace { get; }
 

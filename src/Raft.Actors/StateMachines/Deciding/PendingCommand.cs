@@ -41,10 +41,6 @@ internal sealed class PendingCommand(DeduplicatingLeader term, RelayedCommand ac
     /// <inheritdoc/>
     public bool IsRepeated => accepted.Proposal.IsRepeated || accepted.Proposal.WasSent;
 
-    /// <summary>The client's own count omits the time on the wire, and its log time may be that of an earlier term.</summary>
-    public TimeSpan Age => TimeSpan.FromTicks(Math.Max(
-        accepted.Proposal.AgeMilliseconds * TimeSpan.TicksPerMillisecond, (term.LogTime - accepted.Proposal.NewsAt)?.Ticks ?? 0));
-
     /// <inheritdoc/>
     public TraceParent? Trace => accepted.Proposal.Trace;
 

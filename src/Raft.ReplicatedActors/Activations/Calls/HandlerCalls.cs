@@ -1,7 +1,7 @@
-using Google.Protobuf;
-using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Activations.Cycles;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
@@ -17,34 +17,30 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     /// <summary>The number of actors that can wait for each other in a row.</summary>
     public const int MaxChain = 32;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
-
     private readonly Lock _lock = new();
-    private volatile string? _obstacle;
-    private RepeatableCalls? _repeatable;
+    private CallAttempts? _attempts;
+    private RecordedCalls? _recorded;
     private MessageOrder? _order;
-    private int _open;
     private bool _hasReturned;
-    private volatile bool _isParallel;
-    private volatile bool _savesAnswers;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
 
     public ActorCatalog Catalog => job.Catalog;
 
-    /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
-    public string? Obstacle => _obstacle;
+    /// <inheritdoc cref="CallAttempts.Obstacle"/>
+    public string? Obstacle => _attempts?.Obstacle;
 
-    /// <summary>
-    /// Whether it has sent commands before its group's format allowed a record of the <see cref="CommandKeeper"/>.
-    /// </summary>
-    public bool IsUnrecorded { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <summary>Null if the calls are no steps: in a query, a transaction, or an activation, which other runs may lack.</summary>
+    public RecordedCalls? Recorded => job is ActorJob { Record: { } record, Transaction: null, IsActivating: false } sender
+        ? _recorded ?? LazyInitializer.EnsureInitialized(ref _recorded, () => new RecordedCalls(sender, record, Attempts))
+        : null;
 
     /// <summary>Only for the handler of a command.</summary>
-    private RepeatableCalls Repeatable => _repeatable ?? LazyInitializer.EnsureInitialized(
-        ref _repeatable, () => new RepeatableCalls((ActorJob)job, RequireOpen, job.PauseAsync));
+    private CallAttempts Attempts =>
+        _attempts ?? LazyInitializer.EnsureInitialized(ref _attempts, () => new CallAttempts((ActorJob)job, RequireOpen));
+
+    private bool MissesCommands => job is ActorJob { Record.Missing: > 0, Transaction: null, Recorded.Count: > 0 };
 
     private IActorClient Outside => Elsewhere() as IActorClient
         ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
@@ -81,16 +77,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
     public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
     {
-        var noted = job is ActorJob { IsEnded: false } ? Repeatable.BeginSearch(question) : null;
         job.SharedRead?.End();
         var endPause = job.Host.Runner.BeginPause();
         try
         {
-            var pages = await ask().ConfigureAwait(false);
-            if (noted is { Outcome.IsEmpty: false })
-                return CoveredPages.Parser.ParseFrom(Outcome.Parser.ParseFrom(noted.Outcome).Result);
-            if (noted is not null) Repeatable.Queries.End(noted, Outcomes.Done(pages.ToByteArray()));
-            return pages;
+            var recorded = job.IsEnded || OnceScope.Of(job) is not null ? null : Recorded;
+            return await (recorded?.SearchAsync(question, ask) ?? ask()).ConfigureAwait(false);
         }
         finally
         {
@@ -129,37 +121,21 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         lock (_lock) return [.. _awaiting?.Distinct() ?? []];
     }
 
-    /// <summary>The handler has thrown.</summary>
-    public void OnFailed(Exception failure)
-    {
-        if (job is ActorJob { MayBeRetried: true }) Repeatable.OnFailed(failure);
-    }
-
-    /// <summary>
-    /// The handler and its filters have returned. Which one-way calls were sent ahead can depend on the order of parallel
-    /// branches, so those that an earlier run may have sent must not leave with the commit again.
-    /// </summary>
+    /// <summary>The handler and its filters have returned.</summary>
     public async ValueTask SendRemainingAsync()
     {
-        if (job is ActorJob { Transaction: null, Recorded.Count: > 0 } sender
-            && (sender.EarlierQueries is not null || job.Call.Awaited.Count > 0))
-            await OrderOf(sender).SendAheadAsync(Repeatable.WasSentAhead).ConfigureAwait(true);
+        if (MissesCommands) await SendRecordedAheadAsync().ConfigureAwait(true);
 
         // A task that the handler has left behind may be creating the order now, so this needs a full fence.
         Interlocked.Exchange(ref _hasReturned, true);
         if (Volatile.Read(ref _order) is { } order) await order.RequireAnswersAsync().ConfigureAwait(true);
     }
 
-    /// <summary>The handler has returned or refused. Returns why it fails instead; null if it does not.</summary>
-    public ActorDefinitionException? FindMistake() => Volatile.Read(ref _repeatable)?.FindMistake(_isParallel) is { } why
-        ? new ActorDefinitionException($"{job.Call.Kind}.{job.Signature} {why} The awaited commands stay in effect.")
-        : null;
-
-    /// <summary>Returns what the next attempt must know of the calls of this one, which has ended.</summary>
-    public IReadOnlyList<AwaitedCall> Awaited() => Repeatable.Awaited();
-
-    /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
-    public IReadOnlyList<SentCall> Close() => Volatile.Read(ref _repeatable)?.Close() ?? [];
+    /// <summary>
+    /// Which one-way calls were sent ahead can depend on the order of parallel branches. Those that an earlier run has sent must
+    /// neither leave with the commit again, nor hold up a new command.
+    /// </summary>
+    private Task SendRecordedAheadAsync() => OrderOf((ActorJob)job).SendAheadAsync(Recorded!.WasSent);
 
     private async Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, bool keepsOrder, CancellationToken cancellationToken)
@@ -169,12 +145,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var holdsUp = job is ActorJob && (isCommand || job.Joined is not null);
         var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
         Note(awaited, isBegun: true);
-
-        // A one-way call that is sent ahead is a part of the command that follows it.
-        var count = keepsOrder || !isCommand ? 1 : 0;
-        if (Interlocked.Add(ref _open, count) > 1) _isParallel = true;
         try
         {
+            if (keepsOrder && MissesCommands) await SendRecordedAheadAsync().ConfigureAwait(true);
             if (keepsOrder && job is ActorJob sender && MessageOrder.IsNeeded(sender, awaited!))
                 await OrderOf(sender).WaitAsync(awaited!).ConfigureAwait(true);
             return job.Joined is { } transaction
@@ -188,21 +161,16 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         }
         finally
         {
-            Interlocked.Add(ref _open, -count);
             Note(awaited, isBegun: false);
         }
     }
 
     private MessageOrder OrderOf(ActorJob sender) => LazyInitializer.EnsureInitialized(ref _order, () => new MessageOrder(
         sender,
-        message =>
-        {
-            if (sender.Transaction is null) Repeatable.OnSendingAhead(message);
-            return CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None);
-        },
+        message => CallAsync(message, key: null, consistency: null, keepsOrder: false, CancellationToken.None),
         async time =>
         {
-            _obstacle = "Its call waited for earlier messages to the same actor.";
+            Attempts.Obstacle = "Its call waited for earlier messages to the same actor.";
             await job.PauseAsync(time, job.CancellationToken).ConfigureAwait(true);
             RequireOpen();
         },
@@ -221,32 +189,21 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private async Task<ReadOnlyMemory<byte>> SendOutsideAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
     {
-        var isCommand = consistency is null;
         using var linked = cancellationToken.CanBeCanceled
             ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, job.CancellationToken)
             : null;
         var stop = linked?.Token ?? job.CancellationToken;
-        var hold = job.Host.Hold;
-
-        // The filters of a repeated command may send commands too, but they commit nothing that a backup must wait for.
-        while (isCommand && job is ActorJob && hold.Enter(job) is { } opened)
-            await job.PauseUntilAsync(opened).ConfigureAwait(true);
         RequireOpen();
-        try
-        {
-            var answer = job.SharedRead is { } shared ? shared.AskAsync(job, call, consistency!.Value, stop)
-                : job is not ActorJob ? job.Host.Calls().SendAsync(call, key, consistency, stop)
-                : consistency is not null ? AskAsync(call, consistency, stop)
-                : key is not null ? SendCommandAsync(call, key, stop)
-                : Repeatable.MatcherOf(call).SendAsync(call, numbered => SendCommandAsync(numbered, key: null, stop));
-            return Outcomes.ResultOf(await answer.ConfigureAwait(true));
-        }
-        finally
-        {
-            if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
-                await job.PauseUntilAsync(frozen).ConfigureAwait(true);
-        }
+        var answer = job.SharedRead is { } shared ? shared.AskAsync(job, call, consistency!.Value, stop)
+            : job is not ActorJob ? job.Host.Calls().SendAsync(call, key, consistency, stop)
+            : Recorded is not { } recorded ? AskAsync(call, consistency, stop)
+            : consistency is null ? recorded.SendAsync(call, key, stop)
+            : recorded.AskAsync(call, () => AskAsync(call, consistency, stop));
+        return Outcomes.ResultOf(await answer.ConfigureAwait(true));
     }
+
+    private async Task<Outcome> AskAsync(Call query, ReadConsistency? consistency, CancellationToken stop) =>
+        (await Attempts.SendAsync(query, key: null, consistency, stop).ConfigureAwait(true)).Outcome;
 
     private ICallSender Elsewhere()
     {
@@ -277,13 +234,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
             return typeof(T) == typeof(NoResult) ? default! : Catalog.Shapes.Results.Read<T>(result, message);
         }
-        catch (Exception e) when (Outcomes.Of(e) is { } outcome && !outcome.IsFinal())
+        catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
         {
-            var own = e is ActorFailedException failed
-                ? Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(failed, message.GetType())
-                : null;
-            Volatile.Read(ref _repeatable)?.OnRaised(outcome, own ?? e);
-            if (own is null) throw;
             throw own;
         }
     }
@@ -292,8 +244,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private void Accept(Call call, bool isCommand)
     {
         RequireOpen();
+        OnceScope.Refuse(job, "calls an actor");
 
-        // The ids of a handler's calls count them, and the run on a new leader may have an activation that the first one lacked.
+        // The run on a new leader may have an activation that the first one lacked.
         if (isCommand && job.IsActivating)
             throw new ActorDefinitionException(
                 $"{job.Call.Kind}.OnActivateAsync can't await the command {call.Type}: make it [ReadOnly] or [OneWay].");
@@ -327,90 +280,5 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var why = $"The handler of {job.Call.Type} has ended, so it can't call actors.";
         job.ReportLate(why);
         return new OperationCanceledException(why);
-    }
-
-    /// <summary>A query is sent although its answer is known: returning at once would reorder parallel branches.</summary>
-    private async Task<Outcome> AskAsync(Call query, ReadConsistency? consistency, CancellationToken stop)
-    {
-        var noted = Repeatable.BeginQuery(query);
-        var (outcome, _) = await SendUntilAnsweredAsync(query, key: null, consistency, stop).ConfigureAwait(true);
-        if (noted is { Outcome.IsEmpty: false }) return Outcome.Parser.ParseFrom(noted.Outcome);
-        if (noted is not null) Repeatable.Queries.End(noted, outcome);
-        return outcome;
-    }
-
-    private async Task<Outcome> SendCommandAsync(Call call, IdempotencyKey? key, CancellationToken stop)
-    {
-        var (index, noted) = key is null ? Repeatable.Register(call) : default;
-        if (noted is { Outcome.IsEmpty: false }) return Repeatable.Recall(call, noted);
-        var saved = Repeatable.SaveQueriesAsync(call, noted, SaveAfterAsync);
-        var opened = CommandKeeper.IsNeededBy((ActorJob)job, _savesAnswers) ? Repeatable.OpenOnce(OpenAsync) : Task.CompletedTask;
-        await saved.ConfigureAwait(true);
-        await opened.ConfigureAwait(true);
-        var (outcome, mayBeOnItsWay) = await SendUntilAnsweredAsync(call, key, consistency: null, stop).ConfigureAwait(true);
-        Repeatable.OnAnswered(call, mayBeOnItsWay ? null : index, noted, outcome);
-        return outcome;
-    }
-
-    /// <summary>
-    /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend an
-    /// attempt of the message or reminder that drove it. The receiver recognises a command by its id or its key.
-    /// </summary>
-    /// <returns>The answer, and whether another copy may still arrive, so that the receiver must not forget the call.</returns>
-    private async Task<(Outcome Outcome, bool MayBeOnItsWay)> SendUntilAnsweredAsync(
-        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
-    {
-        var mayBeOnItsWay = false;
-        for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
-        {
-            try
-            {
-                stop.ThrowIfCancellationRequested();
-                return (await job.Host.Calls().SendAsync(call, key, consistency, stop).ConfigureAwait(true), mayBeOnItsWay);
-            }
-            catch (Exception e) when (Outcomes.Of(e) is { } outcome)
-            {
-                return (outcome, mayBeOnItsWay);
-            }
-            catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
-            {
-                mayBeOnItsWay |= e is not (OverloadedException or NoSpaceException);
-                _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
-            }
-
-            await job.PauseAsync(pause, stop).ConfigureAwait(true);
-            RequireOpen();
-        }
-    }
-
-    private async Task SaveAfterAsync(Task previous, List<AwaitedCall> answers)
-    {
-        _savesAnswers = true;
-        await previous.ConfigureAwait(true);
-        await CommitAsync("the answers to its queries", (caller, then) => caller.Sequencer.Queries.Save(caller, answers, then))
-            .ConfigureAwait(true);
-    }
-
-    private Task OpenAsync()
-    {
-        IsUnrecorded = !((ActorJob)job).Sequencer.KeepsRows;
-        return IsUnrecorded
-            ? Task.CompletedTask
-            : CommitAsync("its command", static (caller, then) => caller.Sequencer.Commands.Open(caller, then));
-    }
-
-    private async Task CommitAsync(string what, Action<ActorJob, Action<bool>> append)
-    {
-        while (true)
-        {
-            var (caller, settled) = ((ActorJob)job, new TaskCompletionSource<bool>());
-            void OnSettled(bool isSaved) => job.Host.Runner.Resume(() => settled.SetResult(isSaved));
-            job.Scheduler.Turns.Post(() => append(caller, OnSettled));
-            await job.PauseUntilAsync(settled.Task).ConfigureAwait(true);
-            if (await settled.Task.ConfigureAwait(true)) return;
-            RequireOpen();
-            _obstacle = $"Its group had no room for {what}.";
-            await job.PauseAsync(FirstPause, job.CancellationToken).ConfigureAwait(true);
-        }
     }
 }

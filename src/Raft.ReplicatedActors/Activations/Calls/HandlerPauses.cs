@@ -8,8 +8,14 @@ internal static class HandlerPauses
     public static async Task PauseUntilAsync(this HandlerJob job, Task over)
     {
         var endPause = job.Host.Runner.BeginPause();
-        await over.ConfigureAwait(true);
-        endPause();
+        try
+        {
+            await over.ConfigureAwait(true);
+        }
+        finally
+        {
+            endPause();
+        }
     }
 
     public static async Task PauseAsync(this HandlerJob job, TimeSpan time, CancellationToken stop)

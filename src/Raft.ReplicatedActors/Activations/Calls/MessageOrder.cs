@@ -112,10 +112,11 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     /// <summary>
     /// Makes a message the next attempt of a failed call, so that its handler does not repeat what it has awaited.
     /// </summary>
-    private static void PassOn(Call failed, Outcome outcome, Call message)
+    private void PassOn(Call failed, Outcome outcome, Call message)
     {
-        (message.FirstCallId, message.Mark) = (failed.FirstCallId.IsEmpty ? failed.CallId : failed.FirstCallId, failed.Mark);
+        message.FirstCallId = failed.FirstCallId.IsEmpty ? failed.CallId : failed.FirstCallId;
         message.Awaited.Add(outcome.Awaited.Count > 0 ? outcome.Awaited : failed.Awaited);
+        job.Record!.HandOn(failed.CallId);
     }
 
     /// <summary>
@@ -125,7 +126,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     private void LeaveRefused(WrittenAction message, Call refused, Outcome outcome)
     {
         var kept = message.Effect!.Call;
-        if (outcome.Awaited.Count > 0) PassOn(refused, outcome, kept);
+        if (outcome.HasRecord || outcome.Awaited.Count > 0) PassOn(refused, outcome, kept);
         kept.Refusal = MessageKeeper.Shortened(outcome.Refused);
         if (!job.Sequencer.Outbox.Fits(job.Key, kept)) kept.Refusal = "";
         job.Recorded!.TryMark(message, isSent: false);
@@ -133,8 +134,6 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
 
     private async Task AwaitOutboxAsync(string receiver)
     {
-        if (!job.Sequencer.Outbox.HasMessages(job.Key, receiver)) return;
-        using var waiting = job.Host.Hold.AwaitEffects(job);
         for (var time = FirstPause; job.Sequencer.Outbox.HasMessages(job.Key, receiver); time = time < MaxPause ? 2 * time : time)
             await pause(time).ConfigureAwait(true);
     }

@@ -91,8 +91,8 @@ internal static class Changes
     {
         var (action, sent, own) = (written.Action, written.Effect, written.Command);
 
-        // A one-way call that has failed ahead of the commit has grown by the answers of that attempt.
-        if (sent?.Call is { Awaited.Count: > 0 } grown) job.Sequencer.Outbox.RequireFit(job.Key, grown);
+        // A one-way call that has failed ahead of the commit has grown by what names that attempt.
+        if (sent?.Call is { FirstCallId.IsEmpty: false } grown) job.Sequencer.Outbox.RequireFit(job.Key, grown);
         var effect = sent is null ? null : Sign(job, sent, isToActor: action is TellActor);
         switch (action)
         {

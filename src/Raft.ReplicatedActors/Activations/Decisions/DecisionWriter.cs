@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
-using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -13,8 +13,6 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
 {
     /// <summary>More than a part needs besides its bytes.</summary>
     private const int PartOverhead = 64;
-
-    private readonly UnansweredCalls _unanswered = new(() => leader.LogTime);
 
     /// <summary>Appends the decision of a job, in parts if it is too large for an entry.</summary>
     /// <returns>Whether it has parts.</returns>
@@ -33,21 +31,17 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         return isLarge;
     }
 
-    /// <summary>A job will be retried, or its decision has taken no effect, so it may run again in this term.</summary>
-    public void OnLost(ActorJob job) =>
-        _unanswered.Add(job.Calls?.Close().Where(call => !call.IsAnswered).Select(call => call.Id) ?? []);
-
     private ActorCommand NewEntry() => new() { Groups = store.Groups, Version = store.Version };
 
     private Decision DecisionOf(ActorJob job)
     {
         var isKept = job.Change.Inbox?.Kept is not null;
+        var answer = AnswerOf(job);
         var decision = new Decision
         {
             Term = leader.Term.Value,
             Number = job.Number,
-            Closed = job.Sequencer.Commands.ClosedBy(job),
-            Outcome = (isKept ? Outcomes.Done(default) : AnswerOf(job)).ToByteString(),
+            Outcome = (isKept && job.IsDurable ? Outcomes.Done(default) : answer).ToByteString(),
             OutcomeCase = (int)(isKept && !job.IsRefusalKept ? Outcome.OutcomeOneofCase.Failed : job.Outcome.OutcomeCase),
         };
         if (job.Transaction is { } transaction) decision.Changes.Add(transaction.Changes);
@@ -58,25 +52,37 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.IsDurable || call.Caller is not null) decision.Envelope = EnvelopeOf(job).ToByteString();
         if (!isKept && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Sequencer.Source) is { } back)
             decision.Effects.Add(back);
-        if (job.Calls is { } calls) AddReleases(job, [.. calls.Close(), .. SavedQueriesOf(job)], decision);
+        job.Sequencer.Records.Complete(decision, job, answer);
         return decision;
     }
 
-    private static IEnumerable<SentCall> SavedQueriesOf(ActorJob job) => job.SavedParts?.Select(
-        id => new SentCall(ReceivedMessages.IdOf(id), job.Slot, job.Call.Kind, job.Call.Name, IsAnswered: true)) ?? [];
-
-    /// <summary>A caller that will send a failed command again keeps its journal for it.</summary>
     private static Outcome AnswerOf(ActorJob job)
     {
-        var outcome = job is { IsIgnored: false, Call.Mark: { } mark } ? new Outcome(job.Outcome) { Mark = mark } : job.Outcome;
-        return job.Call.IsRetried && !job.IsLastAttempt && !job.IsIgnored
-            ? new Outcome(outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
-            : job.Command is not null && !job.Host.Filters.IsEmpty
-                ? new Outcome(outcome) { Requester = Outcomes.RequesterOf(job.Call) }
+        var outcome = job.Outcome;
+        if (job is { IsIgnored: false, Call.Mark: { } mark }) outcome = new Outcome(outcome) { Mark = mark };
+        if (job is { Call.Chain.Count: 0, Outcome: { HasFailed: true, Thrown: null }, IsIgnored: false }
+            && job.Record is { Parking: Parking.Untold })
+            outcome = new Outcome(outcome) { Failed = $"{outcome.Failed} The commands that it has awaited stay in effect." };
+        if (job is { IsIgnored: false, Call.Chain.Count: > 0, Outcome.HasResult: false, Record: { } record })
+        {
+            var isKept = job.Sequencer.Records.Keeps(job, job.Change.Inbox?.Kept is not null);
+            outcome = new Outcome(outcome) { IsHalfDone = record.IsHalfDone, HasRecord = isKept };
+            if (outcome.IsHalfDone) outcome.Steps.Add(record.Taken);
+        }
+        else if (job is { Record.Head.AnswerUntil: long.MaxValue })
+        {
+            outcome = new Outcome(outcome) { HasRecord = true };
+        }
+
+        if (job is { Change.Inbox.Kept: { IsUntold: true } parked, Call.CallId.IsEmpty: true })
+            outcome = new Outcome(outcome) { ParkedAs = parked.Id };
+        return (job.Command is not null || job.Record is not null) && !job.Host.Filters.IsEmpty && outcome.Requester.IsEmpty
+            ? new Outcome(outcome) { Requester = Outcomes.RequesterOf(job.Call) }
             : outcome;
     }
 
-    private Call EnvelopeOf(ActorJob job)
+    /// <summary>Returns what the group remembers of the sender of a job.</summary>
+    public Call EnvelopeOf(ActorJob job)
     {
         var call = job.Call;
         var envelope = new Call
@@ -89,39 +95,13 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
             Delivered = store.Format >= Formats.Inboxes ? call.Delivered : null,
             CallId = call.CallId,
             Caller = call.Caller,
+            IsStep = call.IsStep && store.Format >= Formats.Records,
         };
 
         // Earlier releases would apply a decision that this one finds out of order.
         if (store.Format >= Formats.Inboxes && !job.IsIgnored && !store.Received.HasPredecessorOf(call))
             (envelope.AfterEffect, envelope.AfterDue) = (call.AfterEffect, call.AfterDue);
         return envelope;
-    }
-
-    /// <summary>Once the decision is applied, its handler never runs again or has a journal of its calls.</summary>
-    private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
-    {
-        if (calls.Count == 0) return;
-        var (owners, own) = (job.Host.Routes?.Owners, store.Slots.Owners);
-        var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
-        var answered = calls.Where(call =>
-            call.IsAnswered && !_unanswered.MayContain(call.Id) && (!call.IsNeeded || job.IsLastAttempt));
-        foreach (var ofGroup in answered.GroupBy(call => owners?.OwnerOf(call.Slot) ?? Slot.FirstOwnerOf(call.Slot)))
-        {
-            var release = new Call
-            {
-                Kind = ofGroup.First().Kind,
-                Name = ofGroup.First().Name,
-                Caller = new Caller { Source = job.Sequencer.Source, Term = decision.Term },
-                CallerSlots = slots,
-            };
-            release.Released.Add(ofGroup.Select(call => ActorKey.Bytes(call.Id)));
-
-            // An effect costs two more commits, but it can follow an actor that moves.
-            var staysHere = store.Format >= Formats.Rows && ofGroup.Key == job.Host.Group && job.Sequencer.IsLeaving is null
-                && ofGroup.All(call => own.OwnerOf(call.Slot) == ofGroup.Key);
-            if (staysHere) decision.Release = release.ToByteString();
-            else decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());
-        }
     }
 
     /// <summary>Appends the bytes of an entry as parts.</summary>

@@ -11,7 +11,10 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <summary>What a process, or a simulation, provides for the handlers of one group.</summary>
 internal sealed record ActorHost
 {
+    public const int DefaultHeldDeliveries = 16;
+
     public static readonly TimeSpan DefaultHandlerTimeout = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan DefaultDrainTime = TimeSpan.FromSeconds(20);
 
     /// <summary>The number of the group; null if it is not known, and then no affinity key is checked.</summary>
     public int? Group { get; init; }
@@ -59,14 +62,14 @@ internal sealed record ActorHost
     /// </summary>
     public Action<Func<bool>> OnLeading { get; init; } = _ => { };
 
-    /// <summary>Whether the service has automatic backups.</summary>
-    public bool IsArchived { get; init; }
+    /// <summary>For how long a planned change waits for the handlers that are running.</summary>
+    public TimeSpan DrainTime { get; init; } = DefaultDrainTime;
 
-    /// <summary>
-    /// Sends a command again if it is from before a restore, for as long as the test holds, and then calls back. It does not
-    /// block.
-    /// </summary>
-    public Action<OpenCommand, Func<bool>, Action> Resume { get; init; } = (_, _, ended) => ended();
+    /// <summary>With more running handlers, a message is acknowledged when its handler begins, at a write's cost.</summary>
+    public int HeldDeliveries { get; init; } = DefaultHeldDeliveries;
+
+    /// <summary>If set, each handler that has awaited a command runs twice, and this learns why a second run differs.</summary>
+    public Action<string>? OnRehearsalFailed { get; init; }
 
     /// <summary>What the process knows of the owners of slots; null if no slots can move.</summary>
     public SlotRoutes? Routes { get; init; }
@@ -88,4 +91,7 @@ internal sealed record ActorHost
     public ActorFilters Filters { get; init; } = ActorFilters.None;
 
     public TimeSpan HandlerTimeout { get; init; } = DefaultHandlerTimeout;
+
+    /// <summary>Returns the group that has a slot, as far as the process knows.</summary>
+    public int OwnerOf(int slot) => Routes?.Owners.OwnerOf(slot) ?? Slot.FirstOwnerOf(slot);
 }

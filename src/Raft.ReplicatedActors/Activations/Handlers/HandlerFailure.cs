@@ -31,8 +31,7 @@ internal static class HandlerFailure
     /// <summary>An answer that the handler got from another actor, and did not catch, keeps its reason.</summary>
     public static Handled Of(HandlerJob job, Exception failure)
     {
-        if (job.Transaction is { Yields: true }) return new Handled(Outcomes.Failed(Calls.Transaction.Ended));
-        job.Calls?.OnFailed(failure);
+        if (job.Transaction is { Yields: true }) return new Handled(Outcomes.Failed(Transactions.Transaction.Ended));
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });

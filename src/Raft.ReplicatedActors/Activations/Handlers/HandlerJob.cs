@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -6,6 +7,7 @@ using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Rows;
 using Raft.ReplicatedActors.Activations.Subscriptions;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Kinds;
@@ -37,6 +39,7 @@ internal abstract class HandlerJob(
     /// <summary>Takes the place of a context that the handler has not used, so that none is created too late.</summary>
     private static readonly ActorContext Unused = new("");
 
+    private ConcurrentDictionary<string, bool>? _onces;
     private int _state;
     private volatile bool _hasBegun;
     private CancellationTokenSource? _cancellation;
@@ -101,7 +104,7 @@ internal abstract class HandlerJob(
     public Transaction? Joined => IsActivating ? null : Transaction;
 
     /// <summary>The version of the group.</summary>
-    public int Version { get; init; }
+    public int Version { get; set; }
 
     public bool IsQuery => !Handler.IsCommand;
 
@@ -142,7 +145,7 @@ internal abstract class HandlerJob(
     /// <summary>Once the job has ended: whether the handler may have seen the date.</summary>
     public bool HadContext => Handler.NeedsContext || (_context is not null && _context != Unused);
 
-    public bool HasDrawn => Volatile.Read(ref _context) is { HasDrawn: true };
+    public bool UsesOnce { get; set; }
 
     public DateTimeOffset UtcNow { get; set; }
 
@@ -231,7 +234,7 @@ internal abstract class HandlerJob(
 
         SharedRead?.OnBeginning(Handler.Method);
         if (!IsImport && (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this)))
-            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+            return RunAsync(instance) is { IsCompleted: false } waiting ? OnWaiting(waiting) : null;
         Handled handled;
         var outer = RequestContext.Exchange(null);
         try
@@ -253,6 +256,9 @@ internal abstract class HandlerJob(
         Return(handled, instance);
         return null;
     }
+
+    /// <summary>The handler has come to its first wait.</summary>
+    protected virtual Task OnWaiting(Task waiting) => waiting;
 
     /// <summary>Whether the handler has used too much stack, which is likely to end this process.</summary>
     public bool IsTooDeep { get; set; }
@@ -311,6 +317,27 @@ internal abstract class HandlerJob(
 
     public abstract CommandContext NewCommandContext();
 
+    /// <summary>Only its name can tell which value a later run means.</summary>
+    public async Task<T> OnceAsync<T>(string name, Func<Task<T>> function)
+    {
+        if (OnceScope.Of(this) is not null) return await function().ConfigureAwait(true);
+        RequireNoTransaction("Context.Once", "get the value before it, and pass it as an argument");
+        var names = LazyInitializer.EnsureInitialized(ref _onces);
+        if (!names.TryAdd(name, true))
+            throw new ActorDefinitionException(
+                $"{call.Kind}.{Signature} uses the name '{name}' for two calls of Context.Once: give each its own.");
+        try
+        {
+            var value = Calls?.Recorded?.OnceAsync(name, function) ?? new OnceScope(this, Source: null).RunAsync(function);
+            return await value.ConfigureAwait(true);
+        }
+        catch (Exception)
+        {
+            names.TryRemove(name, out _);
+            throw;
+        }
+    }
+
     public void DiscardRows() => _rows = null;
 
     public void OnDeleting()
@@ -325,7 +352,7 @@ internal abstract class HandlerJob(
 
     public bool HasSubscriber(long id) => Subscribers.Has(this, id);
 
-    public RecordedAction Record(ActorAction action) => new WrittenAction(this, action);
+    RecordedAction IHandlerScope.Record(ActorAction action) => new WrittenAction(this, action);
 
     /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>
     protected abstract Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result);
@@ -366,8 +393,6 @@ internal abstract class HandlerJob(
             // The user's code may throw anything.
             handled = HandlerFailure.Of(this, e);
         }
-
-        if (handled.Outcome.IsFinal() && Calls?.FindMistake() is { } mistake) handled = HandlerFailure.Of(this, mistake);
 
         // The actor's next handler may start from here.
         HandlerAmbience.Leave();

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -18,8 +19,9 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     /// <summary>A message that waits for a build is also tried at once by each new leader, so this can be rare.</summary>
     private static readonly RetryPolicy Waiting = new();
 
-    /// <summary>Whether the job's message has left the inbox since it was queued.</summary>
-    public bool IsOutdated(ActorJob job) => job.Retried is { } retried && !store.Inboxes.IsFirst(job.Key, retried);
+    /// <summary>Whether the job's message has left the inbox, or has had another attempt, since it was queued.</summary>
+    public bool IsOutdated(ActorJob job) =>
+        job.Retried is { } retried && !retried.Equals(store.Inboxes.Of(job.Key).FirstOf(retried.Lane));
 
     /// <summary>Whether a message must not be handled yet, because an earlier one of its sender has failed.</summary>
     public bool IsBehind(ActorJob job) => job is { Retried: null, Call.Source.Length: > 0 } && FollowsFailure(job);
@@ -31,9 +33,10 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     /// <returns>Why it gets no decision and stays with its sender or reminder, as a sentence; null if it gets one.</returns>
     public string? Review(ActorJob job)
     {
-        if (!job.IsDurable || job.IsIgnored) return null;
-        var kept = job.IsLastAttempt && !job.IsBehind ? null : Keep(job);
-        if (kept is not null && job.Retried is null && ObstacleOf(job, kept.Lane) is { } obstacle)
+        if (job.IsIgnored || !(job.IsDurable || job.Record is { Parking: not Parking.None })) return null;
+        var kept = job.IsDurable && job.IsLastAttempt && !job.IsBehind ? null : Keep(job);
+        if (kept is not null && job.Retried is null && job.Record is not { Parts: > 0 } && job.IsDurable
+            && ObstacleOf(job, kept.Lane) is { } obstacle)
             return job.IsBehind ? obstacle : $"{kept.Error} {obstacle}";
         var tried = job.Retried is { } retried ? new InboxMessage { Id = retried.Id, Lane = retried.Lane } : null;
         if (kept is not null || tried is not null) job.Change.Inbox = new InboxChange { Tried = tried, Kept = kept };
@@ -45,14 +48,18 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         : error[..(char.IsHighSurrogate(error[MaxErrorLength - 1]) ? MaxErrorLength - 1 : MaxErrorLength)] + "…";
 
     /// <summary>What only served the delivery is left out: the message is received now.</summary>
-    private static ByteString ContentOf(ActorJob job)
+    private ByteString ContentOf(ActorJob job, ByteString id)
     {
-        var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", Identity = "", IsRepeated = false };
+        var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", IsRepeated = false, Effect = id };
         (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
         call.ClearRefusal();
-        if (job.Calls is not { } calls) return call.ToByteString();
-        call.Awaited.Clear();
-        call.Awaited.Add(calls.Awaited());
+        if (sequencer.Records.Keeps(job, isInInbox: true)) call.Awaited.Clear();
+        if (job.IsDurable) return call.ToByteString();
+
+        // A parked command is a message from now on, which no caller waits for.
+        (call.Identity, call.Sender, call.Caller, call.Mark) = (job.Identity, job.CallerKey, null, null);
+        (call.CallId, call.FirstCallId, call.IsRetried, call.IsStep) = (ByteString.Empty, ByteString.Empty, false, false);
+        call.Chain.Clear();
         return call.ToByteString();
     }
 
@@ -70,20 +77,34 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
     /// <returns>Null if the policy ends the message.</returns>
     private InboxMessage? Keep(ActorJob job)
     {
-        var (lane, now) = (job.Retried?.Lane ?? Lanes.Of(job.Call), sequencer.UtcNow().ToUnixTimeMilliseconds());
-        var kept = new InboxMessage { Id = job.Call.Effect, Lane = lane, Call = ContentOf(job) };
+        var (id, now) = (job.IsDurable ? job.Call.Effect : job.Record!.Id, sequencer.UtcNow().ToUnixTimeMilliseconds());
+        var lane = job.Retried?.Lane ?? (job.IsDurable ? Lanes.Of(job.Call) : Lanes.Apart(id));
+        var kept = new InboxMessage { Id = id, Lane = lane, Call = ContentOf(job, id) };
+        if (sequencer.Records.Keeps(job, isInInbox: true))
+        {
+            kept.Record = job.Record!.Id;
+            kept.Steps.Add(job.Record.Taken);
+        }
+
         if (job.IsBehind) return kept;
 
         // The failures of a periodic reminder add up, or one with a short period would never be parked.
         var former = job.Retried ?? (job.Dated is { Period: > 0 } ? store.Inboxes.Of(job.Key).FirstOf(lane) : null);
         (kept.Failures, kept.Since) = (former?.Failures ?? 0, former is { Since: > 0 } ? former.Since : now);
         kept.Error = Shortened(job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
+        if (job.Record is { Parking: not Parking.None })
+        {
+            (kept.Status, kept.Failures) = (InboxStatus.Parked, kept.Failures + 1);
+            kept.IsUntold = job.Record.Parking == Parking.Untold;
+            return kept;
+        }
+
         if (job.IsRefusalKept)
         {
             // Members of an earlier release can't apply the status, nor move a message from one lane to another.
-            var isKnown = store.Format >= Formats.Refusals;
+            var isKnown = store.Format >= Formats.Records;
             kept.Status = isKnown ? InboxStatus.Refused : InboxStatus.Parked;
-            if (Lanes.ReminderOf(lane) is null && (isKnown || job.Retried is null)) kept.Lane = Lanes.Apart(job.Call);
+            if (Lanes.ReminderOf(lane) is null && (isKnown || job.Retried is null)) kept.Lane = Lanes.Apart(id);
             return kept;
         }
 
@@ -107,6 +128,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         kept.EndsProcess = job.IsTooDeep;
         if (++kept.Failures >= policy.MaxAttempts || job.IsTooDeep) kept.Status = InboxStatus.Parked;
         else (kept.Status, kept.Due) = (InboxStatus.Retrying, now + (long)policy.DelayAfter(kept.Failures).TotalMilliseconds);
-        return kept.Status == InboxStatus.Parked && !policy.Parks ? null : kept;
+        var isUntold = job is { Record.IsHalfDone: true, Call.IfRefused: null };
+        return kept.Status == InboxStatus.Parked && !policy.Parks && !isUntold ? null : kept;
     }
 }

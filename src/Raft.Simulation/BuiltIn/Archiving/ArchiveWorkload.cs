@@ -1,10 +1,10 @@
-using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Archives.Writing;
 using Raft.Actors.Configuration;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
-using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Backups;
@@ -18,30 +18,33 @@ namespace Raft.Simulation.Archiving;
 /// <param name="program">The actors.</param>
 internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(program)
 {
-    public const string Open = "points know their open commands";
-
     private const int Payers = 5;
     private const int Payees = 3;
 
-    private readonly List<(int Number, string Payer, ByteString Message)> _awaited = [];
+    private readonly HashSet<int> _awaited = [];
+    private readonly Market _market = new(first: 0);
     private readonly MemoryBucket _objects = new();
     private ArchiveWorkload _first = null!;
     private RaftBackupOptions _options = null!;
     private ArchiveFaults _faults = null!;
     private ArchiveChecks _checks = null!;
-    private WorkloadRule _open = null!;
+    private PaymentAudit _audit = null!;
     private SplittingService? _splits;
     private int _archiversPerProcess;
     private int _payments;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _first._checks.Rules, _first._open];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _first._checks.Rules, .. _first._audit.Rules];
 
     /// <inheritdoc/>
     public override string? Unfinished => Group.World.Callers.Any(caller => caller.IsWaiting) ? "a client still waits"
         : _first._splits is { IsFinished: false } ? "a split or a call is under way"
+        : base.Unfinished is { } left ? left
         : _first._checks.Points is [.., var newest] && newest.Parts[Group.Number].HasAllCommands ? null
         : "no point of the archive has all commands";
+
+    /// <inheritdoc cref="BackupWorkload.RecoveryTime"/>
+    internal override TimeSpan RecoveryTime => TimeSpan.FromMinutes(2);
 
     /// <inheritdoc/>
     public override void Begin(SimulatedGroup group)
@@ -59,7 +62,7 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
             Key = random.Chance(0.25) ? "the key of the backups in a simulation" : null,
         };
         _faults = new ArchiveFaults(random) { AreOver = world.Options.IsWithoutFaults };
-        (_checks, _open) = (new ArchiveChecks(world, _objects, _options), new WorkloadRule(Open, group, ArchiveChecks.Source));
+        (_checks, _audit) = (new ArchiveChecks(world, _objects, _options), new PaymentAudit(group));
 
         // A deposed leader overlaps with the next one only briefly, and a small budget leads to gaps.
         (_archiversPerProcess, var budget) = (random.Chance(0.4) ? 2 : 1, random.Chance(0.4) ? 4 << 10 : 1 << 20);
@@ -78,9 +81,13 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         var via = from < Payers - 1 && random.Next(2) == 0 ? $"{random.Next(from + 1, Payers)}" : null;
         var work = TimeSpan.FromMilliseconds(random.Next(1, random.Next(10) == 0 ? 1500 : 100));
         var call = ActorCall.To<Payer>($"{from}", new Pay(number, to, via, work));
-        _first._awaited.Add((number, $"{from}", CallOf(call).Message));
+        _first._awaited.Add(number);
         return Of(call);
     }
+
+    /// <inheritdoc/>
+    public override void AddServices(IServiceCollection services, HostProcess? process) =>
+        services.AddSingleton(_ => _first._market);
 
     /// <inheritdoc/>
     public override void OnFaultsEnded()
@@ -104,10 +111,14 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         if (_first != this) return base.Verify(history);
         if (_splits?.Growth.Failure is { } failure) throw new InvalidOperationException(failure.ToString(), failure);
         _checks.Examine(rereads: true);
-        var final = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>();
-        foreach (var point in _checks.Points) CheckOpenCommands(point, final);
+        _audit.Check(Catalog, FinalMachines, "at the end", isChecked: _ => true);
+        foreach (var point in _checks.Points) Restore(point);
         return Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
     }
+
+    /// <inheritdoc/>
+    protected override void OnCommitted(CommandContext context, ActorStateMachine machine) =>
+        _first._audit.OnCommitted(Catalog, machine);
 
     /// <inheritdoc/>
     protected override int FirstGroupsOf(SimulatedWorld world) => world.Random("splits").Chance(0.3) ? 1 : world.Groups.Count;
@@ -130,26 +141,15 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         }
     }
 
-    /// <summary>Faults can leave a payment half done for good, but a restore must not.</summary>
-    private void CheckOpenCommands(RestoredPoint point, IReadOnlyDictionary<string, Ledger> final)
+    /// <summary>The outboxes are not restored, so only the awaited payments are checked.</summary>
+    private void Restore(RestoredPoint point)
     {
         ActorStateMachine[] machines = [.. point.Parts.Select(part => MachineOf(part.ToMachine()))];
 
         // An actor that is moving has its state in no group.
         if (_splits is not null && !new SlotCensus(Catalog.Groups, [.. machines.Select(one => one.Slots)]).IsWhole) return;
-        var states = new ActorStates(Catalog, machines);
-        var payers = states.Of<Payer, Ledger>();
-        var taken = states.Of<Payee, Ledger>().Values.SelectMany(ledger => ledger.Payments).ToHashSet();
-        var open = machines.SelectMany(machine => machine.Store.Calls.Open.All).Where(one => !one.Command.IsEmpty)
-            .Select(one => ActorCommand.Parser.ParseFrom(one.Command).Call.Message).ToHashSet();
-        foreach (var (number, payer, message) in _awaited.Where(payment => taken.Contains(payment.Number)))
-        {
-            bool IsDoneIn(IReadOnlyDictionary<string, Ledger> all) =>
-                all.GetValueOrDefault(payer)?.Payments.Contains(number) == true;
-            if (!IsDoneIn(final) || _open.Holds(IsDoneIn(payers) != open.Contains(message))) continue;
-            _open.Violated(
-                $"payment {number} is {(IsDoneIn(payers) ? "finished" : "half done")} in {point}",
-                $"its command is {(open.Contains(message) ? "still" : "not")} open there");
-        }
+        if (machines.Any(one => one.Store.Records.OpenCount > 0))
+            machines = [.. RestoredService.Of(Catalog, machines).Groups.Select(one => one.Machine)];
+        _audit.Check(Catalog, machines, $"after a restore of {point}", _awaited.Contains);
     }
 }

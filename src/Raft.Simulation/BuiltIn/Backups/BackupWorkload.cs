@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Configuration;
 using Raft.ReplicatedActors.Machine;
 using Raft.Simulation.Clusters;
@@ -9,38 +10,36 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Backups;
 
 /// <summary>
-/// Payments by messages and by awaited calls, and backups meanwhile, each of which is restored. A payment that it has must be as
-/// at the end of the run: faults can leave one half done for good, but a backup must not.
+/// Payments by messages and by awaited calls, and backups meanwhile. Each backup is restored, and finishes its handlers.
 /// </summary>
 /// <param name="program">The actors.</param>
 internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(program)
 {
-    public const string Whole = "backups have whole payments";
-
     private const int Payers = 5;
     private const int Payees = 3;
 
-    private readonly List<(TimeSpan Time, Dictionary<int, string> Payments)> _restored = [];
+    private readonly Market _market = new(first: 0);
     private BackupWorkload _first = null!;
-    private WorkloadRule _whole = null!;
-    private WorkloadRule _reruns = null!;
+    private PaymentAudit _audit = null!;
     private Press _press = null!;
     private Task _backups = Task.CompletedTask;
     private int _payments;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _reruns, _press.Rule];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _audit.Rules, _press.Rule];
 
     /// <inheritdoc/>
-    public override string? Unfinished => _backups.IsCompleted ? null : "no backup succeeds";
+    public override string? Unfinished => _backups.IsCompleted ? base.Unfinished : "no backup succeeds";
+
+    /// <summary>A handler may wait 30 s for the report of a crash, and its callers then fill a queue of two commands.</summary>
+    internal override TimeSpan RecoveryTime => TimeSpan.FromMinutes(2);
 
     /// <inheritdoc/>
     public override void Begin(SimulatedGroup group)
     {
         base.Begin(group);
         _first = (BackupWorkload)group.World.Groups[0].Workload;
-        _whole = _first._whole ?? new WorkloadRule(Whole, group);
-        _reruns = _first._reruns ?? new WorkloadRule("second runs get the first answers", group);
+        _audit = _first._audit ?? new PaymentAudit(group);
         _press = _first._press ?? new Press(group);
         if (_first == this) _backups = new BackupOperator(group.World, Restore).RunAsync();
     }
@@ -58,6 +57,10 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
             raft.session-timeout = {{(long)usual.SessionTimeout.TotalMilliseconds}}ms
             """).WithFallback(RaftConfig.Reference));
     }
+
+    /// <inheritdoc/>
+    public override void AddServices(IServiceCollection services, HostProcess? process) =>
+        services.AddSingleton(_ => _first._market);
 
     /// <summary>Payers await only those with higher numbers, so no two wait for each other.</summary>
     public override Request NextRequest(int client, Random random)
@@ -78,38 +81,17 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (_backups.Exception?.InnerException is { } failure) throw new InvalidOperationException(failure.Message, failure);
-        var final = PaymentsOf(FinalMachines);
-        if (_first == this) _press.Check(new ActorStates(Catalog, FinalMachines), "at the end");
-        var seen = new ActorStates(Catalog, FinalMachines).Of<Payer, Ledger>().Max(payer => (int?)payer.Value.Misled);
-        if (!_reruns.Holds(seen is null or 0))
-            _reruns.Violated($"payment {seen} gets the answers to its own calls", "its committed run has got others");
-        foreach (var (time, payments) in _restored)
-        {
-            var (number, actors) = payments.FirstOrDefault(payment => payment.Value != final.GetValueOrDefault(payment.Key));
-            if (_whole.Holds(actors is null)) continue;
-            _whole.Violated(
-                $"payment {number} has changed {final.GetValueOrDefault(number, "nobody")} in the end",
-                $"after a restore of the backup of {time.TotalSeconds:0.000} s it has changed {actors}");
-        }
-
+        if (_first == this) Check(FinalMachines, "at the end");
         return _first.Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
     }
 
-    private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
-    {
-        ActorStateMachine[] groups = [.. RestoredGroup.RestoreAll(Catalog, Group.World, snapshots).Select(one => one.Machine)];
-        _restored.Add((Group.Loop.Now, PaymentsOf(groups)));
-        _press.Check(new ActorStates(Catalog, groups), $"after a restore of the backup of {Group.Loop.Now.TotalSeconds:0.000} s");
-    }
+    private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots) => Check(
+        [.. RestoredService.Of(Catalog, Group.World, snapshots).Groups.Select(one => one.Machine)],
+        $"after a restore of the backup of {Group.Loop.Now.TotalSeconds:0.000} s");
 
-    /// <summary>Returns the actors that each payment has changed, each as often as it has.</summary>
-    private Dictionary<int, string> PaymentsOf(IEnumerable<ActorStateMachine> groups)
+    private void Check(ActorStateMachine[] groups, string when)
     {
-        var states = new ActorStates(Catalog, [.. groups]);
-        return states.Of<Payer, Ledger>().Select(payer => (Name: $"Payer/{payer.Key}", payer.Value.Payments))
-            .Concat(states.Of<Payee, Ledger>().Select(payee => (Name: $"Payee/{payee.Key}", payee.Value.Payments)))
-            .SelectMany(actor => actor.Payments, (actor, number) => (actor.Name, Number: number))
-            .GroupBy(part => part.Number, part => part.Name)
-            .ToDictionary(payment => payment.Key, payment => string.Join(" and ", payment.Order(StringComparer.Ordinal)));
+        _audit.Check(Catalog, groups, when, isChecked: _ => true);
+        _press.Check(new ActorStates(Catalog, groups), when);
     }
 }

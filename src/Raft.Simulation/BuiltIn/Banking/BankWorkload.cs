@@ -49,7 +49,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         ? $"the reminder of {alarm} has not come"
         : _cards.Waiting is { } card ? $"a reminder of {card} has not come"
         : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events"
-        : _mail.Unfinished;
+        : _mail.Unfinished ?? base.Unfinished;
 
     protected Audit Audit => _audit;
 

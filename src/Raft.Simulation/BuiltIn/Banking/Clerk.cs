@@ -30,7 +30,8 @@ internal abstract class Desk<TState>(Office office) : ReplicatedActor<TState>
     {
         var mail = contract.Mail;
         office.Mail?.OnRun(mail);
-        var copy = new Note(mail.Number, $"copy of {mail.Part()}", State.Stamp());
+        var stamp = State.Stamp();
+        var copy = new Note(mail.Number, $"copy of {mail.Part()}", await context.Once("stamp", () => stamp).ConfigureAwait(true));
         await context.Get<Journal>("j2").AskAsync(copy).ConfigureAwait(true);
         await context.Get<Journal>("j1").TellAsync(new Countersign(mail, Witness: "j2")).ConfigureAwait(true);
         Finish(context, mail);

@@ -27,6 +27,7 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
 
     /// <summary>For each group, whether it has messages in inboxes, and whether it has actors but can't keep any yet.</summary>
     private readonly Dictionary<int, (bool HasKept, bool IsOld)> _groups = [];
+    private string _lastKept = "";
     private bool _hadUnshaped;
 
     public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies, _states];
@@ -44,7 +45,7 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
     /// <summary>What is still to happen, as a clause; null if nothing is.</summary>
     public string? Unfinished => _sent.Values.FirstOrDefault(IsOpen) is { } open
         ? $"{open.Mail} is not handled, refused or discarded ({open.Kept?.Status.ToString() ?? "never in an inbox"})"
-        : HasKeptMessages ? "an inbox is not empty" : null;
+        : HasKeptMessages ? $"an inbox is not empty ({_lastKept})" : null;
 
     /// <summary>Returns the mail in any message for a clerk.</summary>
     public Mail MailIn(ReadOnlyMemory<byte> message) => codec.Read<Parcel>(new ReadOnlySequence<byte>(message)).Mail;
@@ -89,6 +90,7 @@ internal sealed class MailAudit(SimulatedGroup group, IRaftCodec codec)
         var inboxes = machine.Inboxes;
         _groups[group] = (inboxes.Counts.Any(), machine.Format < Formats.Inboxes && (isFirstGroup || machine.Actors.Any()));
         _hadUnshaped |= machine.Actors.Any(actor => actor.Record.Shape == 0 && ActorKey.Parse(actor.Key).Kind == nameof(Clerk));
+        if (inboxes.KeysFrom("").FirstOrDefault() is { } kept) _lastKept = $"{kept}: {inboxes.Of(kept).Firsts.First().Error}";
         foreach (var key in inboxes.KeysFrom("").Where(key => ActorKey.Parse(key).Kind == nameof(Clerk)))
         {
             foreach (var first in inboxes.Of(key).Firsts) OnKept(_sent[MailIn(Inbox.CallOf(first).Message.Memory)], first);

@@ -23,6 +23,7 @@ internal sealed class Postmaster
     private readonly Func<HostProcess, ActorProcess> _processOf;
     private readonly SeededRandom _random;
     private readonly List<Task> _rounds = [];
+    private readonly HashSet<Guid> _resent = [];
 
     public Postmaster(SimulatedWorld world, MailAudit audit, Func<HostProcess, ActorProcess> processOf)
     {
@@ -72,7 +73,14 @@ internal sealed class Postmaster
             discards = _random.Chance(Discarding) || (HaveFaultsEnded && (discards || mail.Failures == Mail.Always));
             _audit.OnOrder(mail, discards);
         }
+        else if (failed.Error.Contains("differs", StringComparison.Ordinal))
+        {
+            // Other commands change the state while one is parked. One that differs for another reason stays, and fails the run.
+            if (!_resent.Contains(failed.Id)) return Task.FromResult(false);
+            discards = true;
+        }
 
+        if (!discards) _resent.Add(failed.Id);
         return discards
             ? messages.DiscardAsync(failed.Kind, failed.Name, failed.Id)
             : messages.ResendAsync(failed.Kind, failed.Name, failed.Id);

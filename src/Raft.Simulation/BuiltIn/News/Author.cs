@@ -56,7 +56,13 @@ internal sealed class Author : ReplicatedActor<AuthorState>, IAuthor
         if (visits) await Visit().ConfigureAwait(true);
     }
 
-    public Task Visit() => State.Host?.Receive(State.Announced) ?? Task.CompletedTask;
+    /// <summary>Another announcement may come before a retry.</summary>
+    public async Task Visit()
+    {
+        var now = State with { Written = [] };
+        var first = await Context.Once("announcement", () => now).ConfigureAwait(true);
+        if (first.Host is { } host) await host.Receive(first.Announced).ConfigureAwait(true);
+    }
 
     public Task<int> Count() => Task.FromResult(State.Written.Count);
 

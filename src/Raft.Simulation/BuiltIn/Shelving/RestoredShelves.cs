@@ -17,13 +17,14 @@ internal sealed class RestoredShelves
 
     public RestoredShelves(SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> backup, ActorProcess process, ShelfCopy copy)
     {
-        var groups = RestoredGroup.RestoreAll(ShelfBuild.Rows.Catalog, world, backup);
+        var service = RestoredService.Of(ShelfBuild.Rows.Catalog, world, backup);
+        var groups = service.Groups;
         (Process, Stores) = (process.Process, [.. groups.Select(group => group.Machine.Store)]);
         _expected =
             [.. Stores.SelectMany(store => new StoredShelves(store).Marks).OrderBy(one => one.Name, StringComparer.Ordinal)];
         var access = new ActorAccess(
-            process.Actors, process, process.Settings, group => $"restored-{group}", group => new RestoredClient(groups[group]),
-            new SlotRoutes());
+            process.Actors, process, process.Settings, group => $"restored-{group}",
+            group => new RestoredClient(groups[group], service), new SlotRoutes());
 
         // A projection makes no calls that could be measured.
         access.Meter.Dispose();

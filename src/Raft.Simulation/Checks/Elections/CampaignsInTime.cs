@@ -102,7 +102,8 @@ internal sealed class CampaignsInTime() : Check("campaigns in time", "Raft §5.2
         Examine();
         if (node.HeldBackAt > waiting.Since) waiting.Since = node.HeldBackAt;
         var longest = cluster.Settings.ElectionTimeoutMax;
-        if (node.Preference == LeadershipPreference.Avoid || node.MayAvoidLeading) longest += cluster.Settings.ElectionTimeoutMax;
+        if (node.Preference == LeadershipPreference.Avoid || node.MayAvoidLeading || node.AwaitedFormat)
+            longest += cluster.Settings.ElectionTimeoutMax;
         var most = longest / waiting.SlowestRate;
         if (asked - waiting.Since > most + Tolerance)
             throw Violated(

@@ -1,4 +1,5 @@
 using Raft.Simulation.Archiving;
+using Raft.Simulation.Backups;
 using Xunit;
 
 namespace Raft.Simulation.Tests.Runs;
@@ -16,7 +17,7 @@ public sealed class ArchiveSimulationTests
 
         Assert.Null(run.Violation);
         Assert.True(run.Checks[ArchiveChecks.Restores] > 0);
-        Assert.True(run.Checks[ArchiveWorkload.Open] > 0);
+        Assert.True(run.Checks[PaymentAudit.Whole] > 0);
         Assert.Equal(run.TraceHash, again.TraceHash);
     }
 }

@@ -15,7 +15,7 @@ public sealed class BackupSimulationTests
         var (run, again) = (simulator.Run(1), simulator.Run(1));
 
         Assert.Null(run.Violation);
-        Assert.True(run.Checks[BackupWorkload.Whole] > 0);
+        Assert.True(run.Checks[PaymentAudit.Whole] > 0);
         Assert.Equal(run.TraceHash, again.TraceHash);
     }
 }

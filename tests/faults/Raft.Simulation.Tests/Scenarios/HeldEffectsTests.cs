@@ -50,23 +50,6 @@ public sealed class HeldEffectsTests
         Assert.Equal(["a"], _begun);
     }
 
-    [Fact]
-    public void A_new_leader_shuts_out_repetitions_that_are_older_than_its_timeout_once_it_has_waited_for_the_others()
-    {
-        var calls = new Calls();
-        using var cluster = new SimulatedCluster(3, seed: 1, new ScenarioOptions { HasElectionTimers = true }).Start();
-        cluster.TellSupervisors("n1 n2 n3", new DeliverEffects((_, _) => Task.CompletedTask, calls));
-        var leader = cluster.AwaitLeader(TimeSpan.FromSeconds(5));
-
-        foreach (var isCutOff in new[] { false, true })
-        {
-            cluster.Run(TimeSpan.FromSeconds(4));
-            cluster.TellSupervisors(leader, Hold);
-            cluster.Settle();
-            Assert.Equal(isCutOff ? TimeSpan.FromSeconds(5) : null, calls.CutOffAt);
-        }
-    }
-
     private SimulatedCluster Start(long seed)
     {
         var options = new ScenarioOptions { StateMachine = () => new Emitting(), Settings = "raft.heartbeat-interval = 50ms" };
@@ -85,21 +68,6 @@ public sealed class HeldEffectsTests
     {
         cluster.Elect(node);
         cluster.Run(TimeSpan.FromMilliseconds(100));
-    }
-
-    private sealed class Calls : IHeldCalls
-    {
-        public bool MayHavePredecessor => true;
-
-        public TimeSpan? CutOffAt { get; private set; }
-
-        public string? Hold(bool freezes) => null;
-
-        public bool CutOff(TimeSpan age) => (CutOffAt = age) is not null;
-
-        public void Open()
-        {
-        }
     }
 
     private sealed class Emitting : IStateMachine

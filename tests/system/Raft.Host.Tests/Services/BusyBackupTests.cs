@@ -115,15 +115,11 @@ public sealed class BusyBackupTests
 
         public TaskCompletionSource Passed { get; } = new();
 
-        public bool MayHavePredecessor => false;
-
         public string? Hold(bool freezes)
         {
             Reached.TrySetResult();
             return Passed.Task.IsCompleted ? null : "the gate is closed";
         }
-
-        public bool CutOff(TimeSpan age) => true;
 
         public void Open()
         {

@@ -64,7 +64,7 @@ public sealed class LeaderServiceTests : IDisposable
         builder.UseRaft(raft => raft.AddStateMachine<Seats>("seats"));
         IHostedService New(IServiceProvider all) =>
             new Invoices(all.GetRequiredService<RaftGroup>(), all.GetRequiredService<IRaftClient<Seats>>(), WorkAsync);
-        builder.Services.AddSingleton(New).AddSingleton(New);
+        builder.Services.AddSingleton(New).AddHostedService(all => new Plain(all.GetRequiredService<RaftGroup>(), WorkAsync));
         var service = await Service.StartAsync(builder.Build());
         await bothBegun.Task.WaitAsync(Patience);
 
@@ -89,6 +89,12 @@ public sealed class LeaderServiceTests : IDisposable
         builder.Services.AddHostedService(services =>
             new Invoices(services.GetRequiredService<RaftGroup>(), services.GetRequiredService<IRaftClient<Seats>>(), work));
         return Service.StartAsync(builder.UseRaft(raft => raft.AddStateMachine<Seats>("seats")).Build());
+    }
+
+    private sealed class Plain(RaftGroup group, Func<IRaftClient<Seats>, CancellationToken, Task> work) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            group.RunAsLeaderAsync((_, token) => work(null!, token), stoppingToken);
     }
 
     private sealed class Invoices(

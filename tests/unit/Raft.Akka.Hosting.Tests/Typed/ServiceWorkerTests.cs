@@ -47,12 +47,10 @@ public sealed class ServiceWorkerTests
     });
 
     [Fact]
-    public void Its_awaited_call_stays_if_a_plain_handler_refuses() => Test(async test =>
-    {
-        Assert.Null(await WhileDeclinedAsync(test, one => one.Decline(), visits => visits.Count()));
-
-        Assert.Equal(2, await test.Actors.Get<IVisits>("all").Count());
-    });
+    public void Its_awaited_call_is_a_step_of_a_plain_handler_that_a_second_run_lacks() => Assert.Contains(
+        "ran again and differs",
+        Assert.Throws<Raft.Simulation.Scenarios.ScenarioException>(
+            () => Test(test => WhileDeclinedAsync(test, one => one.Decline(), visits => visits.Count()))).Message);
 
     [Fact]
     public void After_the_handler_it_calls_with_no_context_but_its_own() => Test(async test =>

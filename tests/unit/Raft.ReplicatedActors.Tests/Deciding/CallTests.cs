@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 using Xunit;
@@ -20,7 +19,7 @@ public sealed class CallTests : WorkerTests
         var call = WorkAsync("ann", async (_, context) =>
         {
             var bob = usesInjectedClient ? Get("bob") : context.Get<Worker>("bob");
-            sent.Add(Guid.NewGuid());
+            sent.Add(context.NewGuid());
             var tag = await bob.AskAsync(new Tag(sent[^1]));
             var results = $"{tag} {await bob.AskAsync(new Add(1))} {await bob.AskAsync(new Add(1))}";
             await Gate.Task;
@@ -60,7 +59,7 @@ public sealed class CallTests : WorkerTests
     }
 
     [Fact]
-    public async Task A_call_within_the_group_costs_one_entry_for_each_actor()
+    public async Task A_call_within_the_group_costs_an_entry_for_each_actor_and_one_for_the_step()
     {
         var work = new Work(Script(async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
         Now(Get("ann").AskAsync(work));
@@ -69,16 +68,12 @@ public sealed class CallTests : WorkerTests
         Now(Get("ann").AskAsync(work));
         await Bank.DeliverAsync();
 
-        Assert.Equal((2, 0), (Node.Log.Count - before, Header().Calls.Count));
+        Assert.Equal((3, 0), (Node.Log.Count - before, Header().Calls.Count));
     }
 
-    [Theory]
-    [InlineData(Formats.Inboxes, 1)]
-    [InlineData(Formats.Rows, 0)]
-    public async Task The_callers_decision_releases_the_answers_and_shuts_out_the_late_call_of_a_former_leader(
-        int format, int answersBeforeDelivery)
+    [Fact]
+    public async Task The_callers_decision_releases_the_answers_and_shuts_out_the_late_call_of_a_former_leader()
     {
-        Node.MembersFormat = format;
         _ = WorkAsync("ann", async (_, context) =>
         {
             await context.Get<Worker>("bob").AskAsync(new Add(1));
@@ -89,9 +84,9 @@ public sealed class CallTests : WorkerTests
         (late.Kind, late.Name, late.Type, late.Message) = ("Worker", "bob", "Add", ByteString.CopyFromUtf8("""{"Count":1}"""));
         Node.FailOver();
         OpenGate();
-        Assert.Equal(answersBeforeDelivery, Header().Calls.Count);
 
-        await Bank.DeliverAsync();
+        Pass(AnsweredCalls.Retention);
+        Now(Get("ann").AskAsync(new Add(1)));
         await Bank.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = late }.ToByteArray(), CancellationToken.None);
 
         Assert.Empty(Header().Calls);
@@ -122,58 +117,22 @@ public sealed class CallTests : WorkerTests
     }
 
     [Fact]
-    public async Task A_call_of_a_lost_decision_that_may_still_be_on_its_way_is_not_released_by_the_next_run()
+    public void A_command_that_has_not_taken_effect_when_its_handler_ends_is_withdrawn()
     {
-        var runs = 0;
-        var work = new Work(Script(async (state, context) =>
+        Now(WorkAsync("ann", (state, context) =>
         {
-            var call = context.Get<Worker>("bob").AskAsync(new Add(1), cancellationToken: new(canceled: ++runs == 1));
-            return runs == 1 ? "" : $"{await call}";
-        }));
-        Now(WorkAsync("cat", (_, context) =>
-        {
-            context.Tell<Worker>("ann", work);
+            _ = context.Get<Worker>("bob").AskAsync(new Add(1));
             return Task.FromResult("");
         }));
-        Node.HoldsCommits = true;
-        _ = Bank.BeginDelivery();
 
-        Node.ExpireNext();
-        Node.HoldsCommits = false;
-        Node.Run();
-        await Bank.DeliverAsync();
-
-        Assert.Equal((2, 1), (runs, Header().Calls.Count));
-    }
-
-    [Fact]
-    [Trait(Lane.Name, Lane.Soak)]
-    public async Task Answers_are_released_however_many_calls_of_the_term_were_not_answered()
-    {
-        Now(Get("bob").AskAsync(new Add(1)));
-        Node.LosesCalls = true;
-        for (var sent = 0; sent < AnsweredCalls.MaxCalls; sent += RepeatableCalls.MaxCommands)
-        {
-            Now(WorkAsync("ann", (state, context) =>
-            {
-                var (bob, add) = (context.Get<Worker>("bob"), new Add(1));
-                for (var i = 0; i < RepeatableCalls.MaxCommands; i++) _ = bob.AskAsync(add);
-                return Task.FromResult("");
-            }));
-        }
-
-        Node.LosesCalls = false;
-        Now(WorkAsync("ann", async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
-        await Bank.DeliverAsync();
-
-        Assert.Empty(Header().Calls);
+        Assert.Equal((0, 0), (CountOf("bob"), Bank.Machine.Store.Calls.KeptCount));
     }
 
     [Fact]
     public void A_full_table_of_answers_forgets_none_and_takes_no_new_call_until_one_expires()
     {
         var (table, known) = (new AnsweredCalls(), new Call { CallId = ByteString.CopyFromUtf8("known") });
-        table.Add(known.CallId, UnsafeByteOperations.UnsafeWrap(new byte[AnsweredCalls.MaxBytes]), TimeSpan.Zero);
+        table.Add(known.CallId, UnsafeByteOperations.UnsafeWrap(new byte[AnsweredCalls.MaxBytes]), TimeSpan.Zero, actor: "");
 
         Assert.Equal(
             (false, true, false),

@@ -25,7 +25,7 @@ public sealed class CaughtFailureTests : WorkerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_refusal_of_the_library_is_final_once_the_handler_has_acted_on_it(bool rethrows)
+    public async Task A_command_that_the_library_has_refused_is_not_sent_again_once_the_handler_has_acted_on_that(bool rethrows)
     {
         var refused = Counting(failures: 2, Cycle());
 
@@ -45,21 +45,7 @@ public sealed class CaughtFailureTests : WorkerTests
         });
 
         Assert.Equal((2, 0, 0, 10), (_runs, CountOf("bob"), CountOf("eve"), CountOf("dan")));
-    }
-
-    [Fact]
-    public async Task A_refusal_that_a_helper_has_caught_stays_final_when_the_handler_throws_it_anew()
-    {
-        var refused = Counting(failures: 1, Cycle());
-
-        await RunAsync(async context =>
-        {
-            if (await TryAsync(context, "bob", refused) is not { } refusal) return;
-            await context.Get<Worker>("dan").AskAsync(new Add(10));
-            if (_runs < 3) throw refusal;
-        });
-
-        Assert.Equal((3, 0, 10), (_runs, CountOf("bob"), CountOf("dan")));
+        Assert.Contains("differs", Assert.Single(Failed()).Error);
     }
 
     [Fact]
@@ -139,19 +125,14 @@ public sealed class CaughtFailureTests : WorkerTests
 
     private async Task RunAsync(Func<ActorContext, Task> handler)
     {
-        var message = new Work(Script(async (_, context) =>
+        Send(async (_, context) =>
         {
             _runs++;
             await handler(context);
             return "";
-        }));
-        Now(WorkAsync("cat", (_, context) =>
-        {
-            context.Tell<Worker>("ann", message);
-            return Task.FromResult("");
-        }));
+        });
 
-        for (var attempt = 0; attempt < 4; attempt++)
+        for (var attempt = 0; attempt < 6; attempt++)
         {
             await Bank.DeliverAsync();
             Pass(TimeSpan.FromSeconds(10));

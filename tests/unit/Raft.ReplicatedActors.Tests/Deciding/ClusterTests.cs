@@ -94,7 +94,7 @@ public sealed class ClusterTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task A_backup_fails_and_names_the_actor_whose_handler_has_called_and_does_not_end(int count)
+    public async Task A_backup_does_not_wait_for_a_handler_that_has_called_and_does_not_end(int count)
     {
         var progress = new Progress();
         using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), progress, actors => actors.Groups = count);
@@ -104,11 +104,10 @@ public sealed class ClusterTests
         _ = actors.Get<Cart>("ann").AskAsync(new Work("stock"));
         await progress.Waiting.Task.WaitAsync(Patience);
         var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
-        var taking = new ServiceBackupTaking(groups, node: null, isStale: false) { DrainTime = TimeSpan.Zero };
 
-        var refused = await Assert.ThrowsAsync<SnapshotRefusedException>(() => taking.OpenAsync(CancellationToken.None));
+        var backup = await new ServiceBackupTaking(groups, node: null, isStale: false).OpenAsync(default).WaitAsync(Patience);
 
-        Assert.Contains("Cart/ann has not finished Work in time, so a backup", refused.Message, StringComparison.Ordinal);
+        Assert.InRange(backup.Groups.Count, count, count + 1);
         await host.StopAsync();
     }
 
@@ -147,6 +146,7 @@ public sealed class ClusterTests
         var journal = members.Length == 1 ? "akka.persistence.journal.shared" : "akka.persistence.journal.inmem";
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(members.Length * 3));
         builder.Services.AddReplicatedActors().AddSingleton(new OwnNode(node, progress));
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(

@@ -54,34 +54,6 @@ public sealed class FailedOneWayCallTests : WorkerTests
     }
 
     [Fact]
-    public async Task One_that_is_too_large_with_the_answers_of_its_first_attempt_fails_its_sender_and_blocks_no_message()
-    {
-        Node.MaxCommandBytes = 2000;
-        var verbose = new Work(Script((_, _) => Task.FromResult(new string('x', 2000))));
-        var failing = new Work(Script(async (_, context) =>
-        {
-            await context.Get<Worker>("dan").AskAsync(verbose);
-            throw new IOException();
-        }));
-
-        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => WorkAsync("ann", async (_, context) =>
-        {
-            context.Add(new TellActor(typeof(Worker), "bob", failing), isOneWayCall: true);
-            await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(new Add(10)));
-            return "";
-        }));
-        Now(WorkAsync("ann", (_, context) =>
-        {
-            context.Tell<Worker>("bob", new Add(1));
-            return Task.FromResult("");
-        }));
-        await Bank.DeliverAsync();
-
-        Assert.Contains("raft.max-command-bytes is 2000", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(1, CountOf("bob"));
-    }
-
-    [Fact]
     public async Task One_that_its_group_has_not_answered_fails_its_sender_despite_a_catch_and_is_not_overtaken()
     {
         var failure = await Assert.ThrowsAsync<ActorFailedException>(() => WorkAsync("ann", async (_, context) =>

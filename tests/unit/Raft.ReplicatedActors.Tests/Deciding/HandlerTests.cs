@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Reads;

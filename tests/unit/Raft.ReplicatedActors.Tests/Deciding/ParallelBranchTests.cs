@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Inspection;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -22,7 +23,7 @@ public sealed class ParallelBranchTests
         {
             using var story = new Story(new Random(seed), isMessage);
             await story.RunAsync();
-            Assert.Equal((seed, "abcd", "abcd", "abcd"), (seed, story.TextOf("ann"), story.Sorted("bob"), story.Sorted("dan")));
+            Assert.Equal((seed, "abcd", "abcd", "abcd"), (seed, story.Noted, story.Sorted("bob"), story.Sorted("dan")));
         }
     }
 
@@ -34,8 +35,7 @@ public sealed class ParallelBranchTests
         private readonly List<TaskCompletionSource> _waiting = [];
         private int _faults;
 
-        public string TextOf(string name) =>
-            Now(Get(name).AskAsync(new Look(Script((state, _) => Task.FromResult(state.Text)))));
+        public string Noted => TextOf("ann");
 
         public string Sorted(string name) => string.Concat(TextOf(name).Order());
 
@@ -93,6 +93,10 @@ public sealed class ParallelBranchTests
             else if (_waiting.Count == 0)
             {
                 Pass(TimeSpan.FromSeconds(1));
+
+                // A branch that fails before it has repeated its command leaves the others waiting for it.
+                foreach (var parked in Failed().Where(one => one.Status == FailedMessageStatus.Parked && _faults > 1))
+                    _ = Bank.Inspector.Messages.ResendAsync(parked.Kind, parked.Name, parked.Id);
             }
         }
     }

@@ -1,5 +1,4 @@
-using Raft.ReplicatedActors.Activations.Calls;
-using Raft.ReplicatedActors.Protocol;
+using Raft.Actors.Protocol;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -23,10 +22,10 @@ public sealed class RepeatedQueryTests : WorkerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_message_that_is_retried_hours_later_takes_the_same_branch(bool isInCallee)
+    public void A_message_that_is_retried_hours_later_takes_the_same_branch(bool isInCallee)
     {
         var deposit = new Work(Script((_, context) => DepositAsync(context, FailOnce)));
-        await SendAsync(isInCallee ? new Work(Script((_, context) => context.Get<Worker>("dan").AskAsync(deposit))) : deposit);
+        Send(isInCallee ? new Work(Script((_, context) => context.Get<Worker>("dan").AskAsync(deposit))) : deposit);
 
         Pass(TimeSpan.FromHours(2));
 
@@ -36,8 +35,7 @@ public sealed class RepeatedQueryTests : WorkerTests
     [Fact]
     public async Task An_attempt_that_fails_early_passes_on_what_an_interrupted_run_has_read()
     {
-        Tell(new Work(Script((_, context) => ++_runs == 2 ? throw new IOException() : DepositAsync(context, () => Gate.Task))));
-        _ = Bank.BeginDelivery();
+        Send(new Work(Script((_, context) => ++_runs == 2 ? throw new IOException() : DepositAsync(context, () => Gate.Task))));
         Node.FailOver();
         await Bank.DeliverAsync();
 
@@ -85,35 +83,30 @@ public sealed class RepeatedQueryTests : WorkerTests
         Assert.Equal("y1x1", Now(call));
     }
 
-    [Theory]
-    [InlineData("handled", true)]
-    [InlineData("thrown", false)]
-    [InlineData("wrapped", false)]
-    public async Task The_exception_of_a_query_is_repeated_unless_it_has_ended_the_attempt(string how, bool isRepeated)
+    [Fact]
+    public void A_retry_asks_a_query_again_that_has_failed()
     {
         var queries = 0;
         Exception? failure = null;
         var find = Answering(() => ++queries == 1 ? throw new KeyNotFoundException() : "found");
-        await SendAsync(new Work(Script(async (state, context) =>
+        Send(new Work(Script(async (state, context) =>
         {
             failure = await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(find));
             state.Count = await context.Get<Worker>("bob").AskAsync(new Add(1));
-            if (how == "handled") await FailOnce();
-            else if (failure is not null) throw how == "thrown" ? failure : new IOException("lookup", failure);
-            return "";
+            return failure is null ? "" : throw failure;
         })));
 
         Pass(TimeSpan.FromMinutes(1));
 
-        Assert.Equal((isRepeated, 1), (failure is not null, CountOf("ann")));
+        Assert.Equal((false, 1), (failure is not null, CountOf("ann")));
     }
 
     [Fact]
-    public async Task A_slow_query_loses_a_race_in_the_retry_too()
+    public void A_slow_query_loses_a_race_in_the_retry_too()
     {
         var late = new TaskCompletionSource<string>();
         var look = new Look(Script((_, _) => late.Task));
-        await SendAsync(new Work(Script(async (_, context) =>
+        Send(new Work(Script(async (_, context) =>
         {
             late = new TaskCompletionSource<string>();
             var slow = context.Get<Worker>("bob").AskAsync(look);
@@ -132,32 +125,13 @@ public sealed class RepeatedQueryTests : WorkerTests
     }
 
     [Fact]
-    public void No_command_leaves_before_the_answers_behind_it_are_committed()
+    public void A_command_that_can_not_follow_its_step_in_the_log_waits_for_the_commit_of_the_step()
     {
         Now(Get("bob").AskAsync(new Add(0)));
-        Scripts.Seen.Clear();
         Node.HoldsCommits = true;
 
-        _ = WorkAsync("ann", (_, context) => DepositAsync(context, () => Gate.Task));
-        Assert.DoesNotContain("add 10", Scripts.Seen);
-        Node.Commit();
-
-        Assert.Contains("add 10", Scripts.Seen);
-    }
-
-    [Fact]
-    public void A_later_command_waits_for_its_own_answers_too()
-    {
         _ = WorkAsync("ann", async (_, context) =>
-        {
-            var bob = context.Get<Worker>("bob");
-            await bob.AskAsync(new Add(1 + await bob.AskAsync(new GetCount())));
-            await Gate.Task;
-            return $"{await bob.AskAsync(new Add(10 * await bob.AskAsync(new GetCount())))}";
-        });
-        Node.HoldsCommits = true;
-
-        OpenGate();
+            $"{await context.Get<Worker>("bob").AskAsync(new Add(10), new IdempotencyKey("key"))}");
         Assert.DoesNotContain("add 10", Scripts.Seen);
         Node.Commit();
 
@@ -178,10 +152,10 @@ public sealed class RepeatedQueryTests : WorkerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_retry_asks_again_if_no_command_has_taken_effect_since_the_answer(bool awaitsFailingCommand)
+    public void A_retry_asks_again_if_no_command_has_taken_effect_since_the_answer(bool awaitsFailingCommand)
     {
         var failing = new Work(Script((_, _) => throw new IOException()));
-        await SendAsync(new Work(Script(async (state, context) =>
+        Send(new Work(Script(async (state, context) =>
         {
             await context.Get<Worker>("dan").AskAsync(new Add(1));
             state.Count = await context.Get<Worker>("bob").AskAsync(new GetCount());
@@ -195,55 +169,6 @@ public sealed class RepeatedQueryTests : WorkerTests
         Assert.Equal((7, 1), (CountOf("ann"), CountOf("dan")));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_run_fails_if_an_answer_that_was_too_large_to_keep_has_changed(bool changes)
-    {
-        var look = Answering(() => new string(changes && _runs > 1 ? 'y' : 'x', 100_000));
-        var call = WorkAsync("ann", async (_, context) =>
-        {
-            _runs++;
-            await context.Get<Worker>("bob").AskAsync(look);
-            await context.Get<Worker>("bob").AskAsync(new Add(1));
-            await Gate.Task;
-            return "done";
-        });
-
-        Node.FailOver();
-        OpenGate();
-
-        var answer = changes ? Thrown<ActorFailedException>(call) : Now(call);
-        Assert.Contains(changes ? "can't repeat its earlier run" : "done", answer, StringComparison.Ordinal);
-        Assert.Equal(1, CountOf("bob"));
-    }
-
-    [Fact]
-    public void A_run_can_not_go_beyond_the_queries_that_an_earlier_one_had_room_for()
-    {
-        var first = new QueryJournal([], now: default);
-        for (var i = 0; i < QueryJournal.MaxQueries + 5; i++) first.End(first.Begin(new Call(), "Get"), Outcomes.Done(default));
-
-        var second = new QueryJournal(first.Precede(new Call(), command: null), now: default);
-        for (var i = 0; i < QueryJournal.MaxQueries; i++) Assert.False(second.Begin(new Call(), "Get").Outcome.IsEmpty);
-
-        Assert.Throws<ActorDefinitionException>(() => second.Begin(new Call(), "Get"));
-        Assert.Throws<ActorDefinitionException>(() => second.Precede(new Call(), command: null));
-    }
-
-    [Fact]
-    public void A_command_that_follows_a_query_is_sent_even_if_the_handler_does_not_await_it()
-    {
-        Now(WorkAsync("ann", async (state, context) =>
-        {
-            var bob = context.Get<Worker>("bob");
-            _ = bob.AskAsync(new Add(1 + await bob.AskAsync(new GetCount())));
-            return "";
-        }));
-
-        Assert.Equal(1, CountOf("bob"));
-    }
-
     [Fact]
     public async Task The_decision_releases_the_answers_of_all_runs()
     {
@@ -253,7 +178,7 @@ public sealed class RepeatedQueryTests : WorkerTests
 
         await Bank.DeliverAsync();
 
-        Assert.Equal(0, Bank.Machine.ReadLimits().First().Used);
+        Assert.Equal(0, Bank.Machine.Store.Calls.KeptCount);
     }
 
     private static async Task<string> DepositAsync(ActorContext context, Func<Task> welcome)
@@ -271,16 +196,4 @@ public sealed class RepeatedQueryTests : WorkerTests
     private Task FailOnce() => ++_runs == 1 ? throw new IOException() : Task.CompletedTask;
 
     private Look Answering(Func<string> answer) => new(Script((_, _) => Task.FromResult(answer())));
-
-    private void Tell(Work work) => Now(WorkAsync("cat", (_, context) =>
-    {
-        context.Tell<Worker>("ann", work);
-        return Task.FromResult("");
-    }));
-
-    private async Task SendAsync(Work work)
-    {
-        Tell(work);
-        await Bank.DeliverAsync();
-    }
 }

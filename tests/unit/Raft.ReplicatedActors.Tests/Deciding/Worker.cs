@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Tests.Fixtures;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -39,7 +40,7 @@ public sealed class Scripts
     public List<string> Seen { get; } = [];
 
     /// <summary>Returns a group that decides, with accounts and workers. Workers are placed by what precedes a slash.</summary>
-    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10, bool isArchived = false) => new(
+    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10) => new(
         options =>
         {
             options.Add<Worker>().PlaceBy<Worker>(name => name.Split('/')[0]);
@@ -47,7 +48,6 @@ public sealed class Scripts
         },
         maxActive,
         decides: true,
-        isArchived: isArchived,
         services: new ServiceCollection().AddSingleton(this).AddScoped<Tool>());
 }
 
@@ -101,7 +101,7 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
 /// <summary>Tests of a group with workers. Nothing runs beside the test, so an incomplete task waits for the test.</summary>
 public abstract class WorkerTests : IDisposable
 {
-    private protected WorkerTests(bool isArchived = false) => Bank = Scripts.NewBank(isArchived: isArchived);
+    private protected WorkerTests() => Bank = Scripts.NewBank();
 
     protected Scripts Scripts { get; } = new();
 
@@ -130,6 +130,11 @@ public abstract class WorkerTests : IDisposable
 
     protected int CountOf(string name) => Now(Get(name).AskAsync(new GetCount()));
 
+    protected string TextOf(string name) => Now(Get(name).AskAsync(new Look(Script((state, _) => Task.FromResult(state.Text)))));
+
+    /// <summary>The messages in all inboxes.</summary>
+    protected IReadOnlyList<FailedMessage> Failed() => Now(Bank.Inspector.Messages.ListAsync()).Messages;
+
     /// <summary>Returns the name of a new script.</summary>
     protected string Script(Func<WorkerState, ActorContext, Task<string>> script)
     {
@@ -140,6 +145,19 @@ public abstract class WorkerTests : IDisposable
 
     protected Task<string> WorkAsync(string name, Func<WorkerState, ActorContext, Task<string>> script) =>
         Get(name).AskAsync(new Work(Script(script)));
+
+    /// <summary>Has cat send ann a message, and begins to deliver it.</summary>
+    protected void Send(Func<WorkerState, ActorContext, Task<string>> script) => Send(new Work(Script(script)));
+
+    protected void Send(Work work, string to = "ann")
+    {
+        Now(WorkAsync("cat", (_, context) =>
+        {
+            context.Tell<Worker>(to, work);
+            return Task.FromResult("");
+        }));
+        _ = Bank.BeginDelivery();
+    }
 
     protected void OpenGate()
     {

@@ -15,6 +15,7 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
+using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
@@ -43,8 +44,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         IServiceCollection? services = null,
         IActorFilter? filter = null,
         bool notesAttempts = false,
-        Bank[]? groups = null,
-        bool isArchived = false)
+        Bank[]? groups = null)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -62,13 +62,13 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         {
             Group = _catalog.Groups == 1 ? 0 : null,
             Runner = _node ?? new FakeNode(() => Now, Keep),
-            Calls = () => ((ActorClient)Actors!).OfHandlers,
+            Calls = () => ((ActorClient)Actors!).OfHandlers is var calls && (Obstacle is not null || Node.LosesCalls)
+                ? new RemoteCalls(calls)
+                : calls,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             Filters = filter is null ? ActorFilters.None : new(() => [filter], () => ((ActorClient)Actors!).OfHandlers),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
-            IsArchived = isArchived,
-            Resume = (command, _, _) => Resumed.Add(command),
             Report = Reports.Add,
             Log = this,
             AreSlotsRepaired = _ => AreSlotsRepaired,
@@ -102,9 +102,6 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public CallHold Hold => _host.Hold;
 
     public List<Receipt> Receipts { get; } = [];
-
-    /// <summary>The commands that leaders want sent again after a restore.</summary>
-    public List<OpenCommand> Resumed { get; } = [];
 
     /// <summary>What former leaders want to tell the group. A crash loses it, so only a test passes it on.</summary>
     public List<ActorCommand> Reports { get; } = [];
@@ -140,7 +137,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public bool SkipsNext { get; set; }
 
     /// <summary>Returns what the client throws instead of sending a command or a query; null to send it.</summary>
-    public Func<Exception?> Obstacle { get; set; } = () => null;
+    public Func<Exception?>? Obstacle { get; set; }
 
     public ActorHandle<Account> this[string name] => Actors.Get<Account>(name);
 
@@ -221,7 +218,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     private Task<Applied<ReadOnlyMemory<byte>>> Propose(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> metadata)
     {
-        if (Obstacle() is { } obstacle) throw obstacle;
+        if (Obstacle?.Invoke() is { } obstacle) throw obstacle;
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
         if (_node is not null) return _node.ProposeAsync(command, metadata);
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
@@ -242,7 +239,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        (Obstacle() is { } obstacle ? throw obstacle : _node?.QueryAsync(query, consistency == ReadConsistency.Linearizable))
+        (Obstacle?.Invoke() is { } thrown ? throw thrown : _node?.QueryAsync(query, consistency == ReadConsistency.Linearizable))
         ?? Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(_index), Machine.Query(query)));
 
     public void Dispose() => _meter.Dispose();
@@ -265,7 +262,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         {
             case "Switched": Upgrades++; break;
             case "SwitchWaits": UpgradeWaits++; break;
-            case nameof(ActorLog.Misread) or nameof(ActorLog.RunDiffers): Warnings.Add($"{values["Why"]}"); break;
+            case nameof(ActorLog.Misread): Warnings.Add($"{values["Why"]}"); break;
             case nameof(ActorLog.QueryUnsupported): Warnings.Add($"query: {values["Why"]}"); break;
             case nameof(ActorLog.LargeState): LargeMembers.Add($"{values["Member"]}"); break;
             case nameof(ActorLog.MessageLost): Lost.Add($"{values["Message"]}: {values["Why"]}"); break;
@@ -288,4 +285,21 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     {
         OnGroups = stored => _count.OnStored(group: 0, stored),
     };
+
+    /// <summary>Faults can hit only the calls that go through a client, as those to another group do.</summary>
+    private sealed class RemoteCalls(ICallSender client) : ICallSender
+    {
+        public CallMeter Meter => client.Meter;
+
+        public Task<Outcome> SendAsync(
+            Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop, LocalSender? local = null) =>
+            local is not null
+                ? throw new RequestRefusedException(LocalCommand.NotTaken)
+                : client.SendAsync(call, key, consistency, stop, local);
+
+        public Task<ActorWaits> GetWaitsAsync(string key) => client.GetWaitsAsync(key);
+
+        public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
+            client.StatesOfAsync(actor, state, cancellationToken);
+    }
 }

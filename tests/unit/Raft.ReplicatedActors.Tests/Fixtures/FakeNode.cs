@@ -50,7 +50,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public long MaxOutboxBytes => MaxStateBytes;
 
-    public MemberReports Members => new(MembersFormat, IsConfirmed);
+    public MemberReports Members => new(HasSilentMember ? 0 : MembersFormat, IsConfirmed) { FormatOfHeard = MembersFormat };
+
+    public bool HasSilentMember { get; set; }
 
     public bool IsConfirmed { get; set; } = true;
 
@@ -109,6 +111,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public bool KeepsKeysFrom(TimeSpan time) => false;
 
+    public TimeSpan MemoryOf(bool hasKey) => TimeSpan.FromHours(hasKey ? 24 : 1);
+
     public void Measure(LaneSizes sizes) => Outbox.Measure(sizes, clock());
 
     /// <summary>Until the next term, the leader is one of release 0.2, which appends the commands themselves.</summary>
@@ -121,7 +125,18 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     public void FailOver() => Start(_machine!);
 
     /// <summary>The sender of the newest unanswered command dies, so the next leader does not get it.</summary>
-    public void ForgetLastCommand() => _unanswered.RemoveAt(_unanswered.Count - 1);
+    /// <returns>Sends it again after all.</returns>
+    public Action ForgetLastCommand()
+    {
+        var command = _unanswered[^1];
+        _unanswered.Remove(command);
+        return () =>
+        {
+            command.IsRepeated = true;
+            _work.Enqueue(() => _machine!.Decide(command));
+            Run();
+        };
+    }
 
     public void StepDown() => _machine!.EndTerm();
 
@@ -269,8 +284,6 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     private sealed class Command(FakeNode node, ReadOnlyMemory<byte> bytes, string identity) : IPendingCommand
     {
-        private readonly TimeSpan _beganAt = node.Now;
-
         public TaskCompletionSource<Applied<ReadOnlyMemory<byte>>> Reply { get; } = new();
 
         public ReadOnlyMemory<byte> Bytes => bytes;
@@ -284,8 +297,6 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public bool HasKey { get; } = node.NextHasKey;
 
         public bool IsRepeated { get; set; }
-
-        public TimeSpan Age => node.Now - _beganAt;
 
         public TraceParent? Trace => null;
 

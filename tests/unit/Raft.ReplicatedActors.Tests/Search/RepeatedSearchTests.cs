@@ -10,11 +10,7 @@ public sealed class RepeatedSearchTests
 {
     [Fact]
     public void A_handler_that_runs_again_finds_the_actors_that_it_has_changed_before() =>
-        Assert.Equal(3, CloseAcrossFailover(new CloseAll(Drifts: false)));
-
-    [Fact]
-    public void One_that_searches_with_other_values_fails_instead_of_missing_them() =>
-        Fails.With<ActorFailedException>("searched Ticket with other values", () => CloseAcrossFailover(new(Drifts: true)));
+        Assert.Equal(3, CloseAcrossFailover(new CloseAll()));
 
     [Fact]
     public void A_transaction_can_not_search()
@@ -26,7 +22,9 @@ public sealed class RepeatedSearchTests
     }
 
     private static Bank NewBank() => new(
-        actors => actors.Add<Ticket>().Add<Desk>().PlaceBy<Desk>(name => name), decides: true, services: new ServiceCollection());
+        actors => actors.Add<Ticket>().Add<Desk>().PlaceBy<Desk>(name => name),
+        decides: true,
+        services: new ServiceCollection());
 
     private static int CloseAcrossFailover(CloseAll command)
     {
@@ -44,7 +42,7 @@ public sealed class RepeatedSearchTests
 
     private sealed record SetDue(DateTimeOffset? Due) : ICommand<int>;
 
-    private sealed record CloseAll(bool Drifts) : ICommand<int>;
+    private sealed record CloseAll : ICommand<int>;
 
     private sealed record CountAll : ICommand<long>;
 
@@ -66,7 +64,7 @@ public sealed class RepeatedSearchTests
 
         public async Task<int> Handle(CloseAll close, ActorContext context)
         {
-            var limit = context.UtcNow.AddDays(close.Drifts ? context.UtcNow.Second : 0);
+            var limit = context.UtcNow;
             await foreach (var (ticket, _) in actors.States<Ticket, TicketState>().By(one => one.Due).AtMost(limit))
                 State += await ticket.AskAsync(new SetDue(null));
             return State;

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
@@ -172,18 +171,13 @@ public sealed class ArgumentTests
     }
 
     [Fact]
-    public void A_journaled_answer_is_checked_by_the_build_that_repeats_its_handler()
+    public void A_recorded_answer_is_checked_by_the_build_that_repeats_its_handler()
     {
         using Bank first = new(actors => actors.Add<Old.Till>(), decides: true), next = new(actors => actors.Add<New.Till>());
-        var (answer, journal) = (AnswerOf(first, key: null, caller: "Till/bob"), new QueryJournal([], DateTimeOffset.UnixEpoch));
-        for (var i = 0; i < 1000; i++) journal.End(journal.Begin(new Call { Name = $"{i}" }, "Close"), answer);
-        ReadOnlyMemory<byte>[] saved =
-            [.. journal.Precede(new Call(), command: null).Select(query => Outcomes.ResultOf(query.Outcome.Memory))];
+        var recorded = Outcomes.ResultOf(AnswerOf(first, key: null, caller: "Till/bob"));
 
-        Assert.All(saved, one => Assert.Equal(new(3), first.Catalog.Shapes.Results.Read<Old.Total>(one, new Old.Close())));
-        Fails.With<ActorDefinitionException>("is gone", () => next.Catalog.Shapes.Results.Read<New.Total>(saved[0], new Show()));
-        Fails.With<ActorDefinitionException>(
-            "earlier attempt", () => next.Catalog.Shapes.Results.Read<New.Total>(saved[^1], new Show()));
+        Assert.Equal(new(3), first.Catalog.Shapes.Results.Read<Old.Total>(recorded, new Old.Close()));
+        Fails.With<ActorDefinitionException>("is gone", () => next.Catalog.Shapes.Results.Read<New.Total>(recorded, new Show()));
     }
 
     private static byte[] Overview => new ActorQuery { Overview = new Empty() }.ToByteArray();

@@ -50,7 +50,7 @@ public sealed class HandoffTests
     public void A_former_owner_that_the_source_has_shut_out_stays_shut_out()
     {
         Call From(int group) => new() { Caller = new Caller { Source = $"{group}@cluster" }, CallerSlot = 5 };
-        _source.Calls.ShutOutFormerOwners(new Call(From(3)) { CallerSlots = Moved });
+        _source.Calls.ShutOut(new Call(From(3)) { CallerSlots = Moved }, withFormerOwners: true);
 
         Move();
 

@@ -95,32 +95,18 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     }
 
     [Fact]
-    public void A_hold_covers_the_calls_and_says_which_are_unfinished()
+    public void A_hold_covers_the_calls_and_says_what_stands_in_its_way()
     {
         var calls = new HeldCalls();
         var delivery = Delivery(_ => Task.CompletedTask, calls);
 
         delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
-        Assert.Equal(new EffectsHeld(WasHeld: false) { CoversCalls = true, Obstacle = "draining" }, ExpectMsg<EffectsHeld>());
+        Assert.Equal(new EffectsHeld(WasHeld: false) { CoversCalls = true, Obstacle = "held" }, ExpectMsg<EffectsHeld>());
         delivery.Tell(new HoldEffects("n1", 60_000) { Freezes = true }, TestActor);
         Assert.Equal(new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "frozen" }, ExpectMsg<EffectsHeld>());
 
         delivery.Tell(new NodeHasRole(RaftRole.Follower));
         Assert.Equal((false, "open"), (Hold(delivery, 0), calls.State));
-    }
-
-    [Fact]
-    public void A_new_leader_makes_a_backup_wait_until_the_clients_of_its_predecessor_have_repeated_their_commands()
-    {
-        var calls = new HeldCalls { MayHavePredecessor = true };
-        var delivery = Delivery(_ => Task.CompletedTask, calls);
-
-        delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
-
-        var answer = ExpectMsg<EffectsHeld>();
-        Assert.StartsWith("its leader is new", answer.Obstacle, StringComparison.Ordinal);
-        Assert.InRange(answer.WaitMilliseconds, 300_000, 660_000);
-        Assert.Null(calls.CutOffAt);
     }
 
     private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)

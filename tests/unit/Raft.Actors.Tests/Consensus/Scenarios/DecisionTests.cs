@@ -32,19 +32,13 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
-    public void A_repetition_that_the_network_has_delayed_is_as_old_as_the_log_time_says()
+    public void A_command_that_the_leader_gives_up_ends_for_good()
     {
         EstablishedLeader();
-        Client.SearchesLeader();
-        var (named, minute) = (Client.ExpectsLeaderIs(isSelf: true, path: null).LogTime!.Value, TimeSpan.FromMinutes(1));
-        var delayed = new Proposal(1, TextMachine.Bytes("slow")) { WasSent = true, AgeMilliseconds = 1, NewsAt = named - minute };
-        Client.Proposes(delayed);
+        Client.Proposes(new Proposal(1, TextMachine.Bytes("slow")) { WasSent = true });
 
-        var age = TimeSpan.Zero;
-        OnTurn(() => age = Decider.Commands[0].Age);
         OnTurn(() => Decider.Commands[0].GiveUp("Too late."));
 
-        Assert.True(age >= minute);
         Assert.Equal(new OutcomeUnknown(1, "Too late.") { IsFinal = true }, Client.Expects<OutcomeUnknown>());
     }
 

@@ -1,6 +1,6 @@
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Activations.Calls;
+namespace Raft.ReplicatedActors.Activations.Cycles;
 
 /// <summary>An actor in a cycle of waits. Each waits for the next one, and the last for the first.</summary>
 internal readonly record struct WaitLink(string Key, ActorWaits Waits)

@@ -1,8 +1,9 @@
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Activations.Calls;
+namespace Raft.ReplicatedActors.Activations.Cycles;
 
 /// <summary>
 /// Finds handlers that began apart and now wait for each other. An actor that has a handler's call in its queue, and waits
@@ -63,8 +64,10 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
 
     private static IEnumerable<ActorJob> QueuedAt(Activation activation) => activation.Waiting.Concat(activation.Joining ?? []);
 
-    private static IEnumerable<ActorJob> CallsAt(Activation activation) =>
-        QueuedAt(activation).Where(job => job.Call.Chain.Count > 0);
+    /// <summary>A command whose handler has begun can't be refused, and neither can a copy of it.</summary>
+    private static IEnumerable<ActorJob> CallsAt(Activation activation) => QueuedAt(activation).Where(job =>
+        job is { Call.Chain.Count: > 0, Resumed: null }
+        && (job.RepeatableId == Guid.Empty || job.RepeatableId != activation.Running?.RepeatableId));
 
     private static ActorJob? WorkOf(Activation activation) => activation.Holder?.Root ?? activation.Running;
 

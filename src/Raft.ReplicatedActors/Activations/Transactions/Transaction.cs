@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Activations.Calls;
+namespace Raft.ReplicatedActors.Activations.Transactions;
 
 /// <summary>
 /// The handler of a command and the handlers that it calls, which become one decision. It has each of their actors to itself
@@ -55,6 +56,9 @@ internal sealed class Transaction(ActorJob root, string? key)
 
     /// <summary>The calls of a handler outside it to which it gives way.</summary>
     public IReadOnlyList<ActorJob> YieldsTo { get; set; } = [];
+
+    /// <summary>The actors whose transactions have given way to it, and run again when it has ended.</summary>
+    public List<Activation> Losers { get; } = [];
 
     /// <summary>The changes of the calls; none if the transaction has failed.</summary>
     public List<ActorChange> Changes { get; } = [];

@@ -1,7 +1,7 @@
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Protocol;
 
-namespace Raft.ReplicatedActors.Activations.Calls;
+namespace Raft.ReplicatedActors.Activations.Transactions;
 
 /// <summary>
 /// Gives actors to transactions, which keep them to their end (strict two-phase locking). In a deadlock the youngest one gives
@@ -30,7 +30,14 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
     /// <summary>Call it when a transaction has begun to wait, or others for it. Any new cycle then leads through it.</summary>
     public void BreakCycles(Transaction transaction)
     {
-        while (transaction.Waiting.Count > 0 && YoungestInCycleOf(transaction) is { } youngest) Yield(youngest);
+        while (transaction.Waiting.Count > 0 && YoungestInCycleOf(transaction) is { } youngest)
+        {
+            // At once it would lock what the older one needs next. But that one may be waiting for a sender of the command.
+            if (youngest.Root.CallerKey.Length == 0)
+                youngest.Root.Winner = youngest.Blockers.MinBy(other => other.Root.Number);
+            youngest.Root.Winner?.Losers.Add(youngest.Root.Activation);
+            Yield(youngest);
+        }
     }
 
     /// <summary>
@@ -65,8 +72,15 @@ internal sealed class TransactionLocks(HandlerScheduler scheduler, Action<Activa
         scheduler.Answer(call.Inner!.Value.Answer, call.Transaction.OnAnswered(call));
     }
 
+    /// <summary>The handler of a transaction has ended.</summary>
+    public void OnEnded(Transaction transaction)
+    {
+        Withdraw(transaction);
+        foreach (var loser in transaction.Losers) scheduler.Turns.Post(() => wake(loser));
+    }
+
     /// <summary>Fails the calls of a transaction that have not started.</summary>
-    public void Withdraw(Transaction transaction)
+    private void Withdraw(Transaction transaction)
     {
         while (transaction.Waiting is [var call, ..])
         {

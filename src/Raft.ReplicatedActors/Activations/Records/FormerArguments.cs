@@ -3,16 +3,13 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 
-namespace Raft.ReplicatedActors.Activations.Calls;
+namespace Raft.ReplicatedActors.Activations.Records;
 
-/// <summary>Hashes the arguments of a call, by which another run of the handler recognises the call.</summary>
-internal static class Arguments
+/// <summary>Hashes the arguments of a call as release 0.5 did, to recognise the calls in its data.</summary>
+internal static class FormerArguments
 {
     /// <summary>Further values share their hashes with earlier ones.</summary>
     private const int MaxValues = 16;
-
-    /// <summary>Whether the hash of a value is that of a <see cref="Guid"/>.</summary>
-    public static bool IsId(uint value) => value % 2 == 1;
 
     /// <summary>Returns a hash of the whole call.</summary>
     /// <param name="method">Names the receiver and the method.</param>

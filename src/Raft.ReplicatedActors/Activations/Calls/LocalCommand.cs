@@ -1,0 +1,53 @@
+using Raft.Actors.Clients;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Activations.Handlers;
+
+namespace Raft.ReplicatedActors.Activations.Calls;
+
+/// <summary>
+/// A handler's command to an actor of its own group, which the leader takes without a client. Its entry follows that of its step
+/// in one log, so it need not wait for the step's commit. If it gets no decision, it is sent the usual way.
+/// </summary>
+/// <param name="bytes">The command.</param>
+/// <param name="trace">The span of the call.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="runner">Continues the handler.</param>
+internal sealed class LocalCommand(byte[] bytes, TraceParent? trace, IDecidingLeader leader, IHandlerRunner runner)
+    : TaskCompletionSource<ReadOnlyMemory<byte>>, IPendingCommand
+{
+    public const string NotTaken = "The leader has not decided the command of its own handler.";
+
+    public ReadOnlyMemory<byte> Command => bytes;
+
+    public ReadOnlyMemory<byte> Metadata => default;
+
+    public string? Identity => null;
+
+    public bool HasKey => false;
+
+    public bool IsRepeated => false;
+
+    public TraceParent? Trace => trace;
+
+    public void Append(ReadOnlyMemory<byte> decision) => leader.Append(decision);
+
+    public void Pass() => End(answer: null);
+
+    public void Overload() => End(answer: null);
+
+    public void Refuse(string why, byte[]? redirect = null) => End(answer: null);
+
+    public void GiveUp(string why) => End(answer: null);
+
+    /// <param name="answer">That of its applied decision; null if it has none.</param>
+    public void End(ReadOnlyMemory<byte>? answer) => runner.Resume(() =>
+    {
+        // Under a context, the client's part would continue in the thread pool.
+        var outer = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        if (answer is { } result) SetResult(result);
+        else SetException(new RequestRefusedException(NotTaken));
+        SynchronizationContext.SetSynchronizationContext(outer);
+    });
+}

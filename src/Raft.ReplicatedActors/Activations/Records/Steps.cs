@@ -1,0 +1,68 @@
+using System.IO.Hashing;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations.Records;
+
+/// <summary>Describes a call so that another run of its handler, and an operator, can recognise it.</summary>
+internal static class Steps
+{
+    private const int TextBytes = 120;
+
+    /// <param name="kind">Whether it is a command or a query.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="method">The short name of its type, which is the same whatever other handlers the receiver has.</param>
+    /// <param name="key">Its idempotency key, if it has one.</param>
+    public static RecordStep Of(StepKind kind, Call call, string method, IdempotencyKey? key = null)
+    {
+        var message = call.Message.Span;
+        var seed = key is { } given ? (long)Hash(given.Value) : 0;
+        var step = new RecordStep { Kind = kind, Actor = ActorKey.Of(call.Kind, call.Name), Method = method };
+        (step.Shape, step.Hash) = (call.ShapeId, XxHash3.HashToUInt64(message, seed));
+        step.Text = message.Length <= TextBytes ? call.Message : ByteString.CopyFrom(message[..TextBytes]);
+        if (message is [(byte)'{', ..]) AddArguments(step, message, seed);
+        return step;
+    }
+
+    /// <summary>A build may add or remove a parameter. Then only the arguments that both builds have are compared.</summary>
+    public static bool HasArgumentsOf(this RecordStep step, RecordStep other) => step.Hash == other.Hash
+        || (step.Shape != other.Shape && step.Arguments.Count > 0 && other.Arguments.Count > 0
+            && (step.Arguments.All(other.Arguments.Contains) || other.Arguments.All(step.Arguments.Contains)));
+
+    public static string Describe(this RecordStep step) => step.Method.Length == 0
+        ? "a command under release 0.5"
+        : $"{step.Method} {step.Text.ToStringUtf8()}{(step.Text.Length == TextBytes ? "…" : "")} to {step.Actor}";
+
+    /// <summary>Returns what the id of a handler's command derives from, besides the handler's identity.</summary>
+    /// <param name="step">The command.</param>
+    /// <param name="caller">The key of the handler's actor.</param>
+    /// <param name="number">Counts the commands with the same receiver and method, from 1.</param>
+    public static string PositionOf(RecordStep step, string caller, int number) =>
+        $"{number} {caller.Length} {step.Actor.Length} {step.Method.Length} {caller}{step.Actor}{step.Method}";
+
+    public static ulong Hash(string text) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text));
+
+    private static void AddArguments(RecordStep step, ReadOnlySpan<byte> message, long seed)
+    {
+        try
+        {
+            var json = new Utf8JsonReader(message);
+            json.Read();
+            step.Arguments.Add((ulong)seed);
+            while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
+            {
+                var start = (int)json.TokenStartIndex;
+                json.Skip();
+                step.Arguments.Add(XxHash3.HashToUInt64(message[start..(int)json.BytesConsumed]));
+            }
+        }
+        catch (JsonException)
+        {
+            // The program has a codec of its own.
+            step.Arguments.Clear();
+        }
+    }
+}

@@ -1,0 +1,174 @@
+using System.Buffers;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Effects;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Runtime;
+using Raft.Simulation.Clusters;
+
+namespace Raft.Simulation.Backups;
+
+/// <summary>
+/// A new cluster that begins with snapshots, and runs until it has finished its open handlers and delivered its messages. All of
+/// it runs on the calling thread, without faults, in a time of its own.
+/// </summary>
+internal sealed class RestoredService : SynchronizationContext, IStateMachineTurns, IHandlerRunner
+{
+    /// <summary>No price of the former cluster is this high.</summary>
+    private const int FirstPrice = 1_000_000;
+
+    /// <summary>Long enough for all handlers of an actor to exceed their time, one after the other.</summary>
+    private static readonly TimeSpan RunTime = TimeSpan.FromMinutes(5);
+
+    private readonly PriorityQueue<Work, (TimeSpan At, long Number)> _work = new();
+    private readonly ActorCatalog _catalog;
+    private readonly ActorClient _client;
+    private Task _deliveries = Task.CompletedTask;
+    private long _posted;
+    private bool _isRunning;
+
+    private RestoredService(ActorCatalog catalog, int groups)
+    {
+        var retry = new SlotRetryOptions(RunTime, () => Now, (time, _) => PauseAsync(time));
+        var services = new ServiceCollection().AddSingleton<TimeProvider>(new Time(this)).AddSingleton(new Market(FirstPrice));
+        (_client, var machines) = ActorRuntime.NewDetachedService(
+            catalog, groups, services.BuildServiceProvider(), runner: this, Payer.TimeLimit,
+            group => new RestoredClient(Groups![group], this), retry);
+        _catalog = catalog;
+        Groups = [.. machines.Select((machine, number) => new RestoredGroup(machine, this, effect => Deliver(number, effect)))];
+    }
+
+    public RestoredGroup[] Groups { get; }
+
+    public TimeSpan Now { get; private set; }
+
+    public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch + Now;
+
+    /// <summary>Restores the snapshots of a backup.</summary>
+    public static RestoredService Of(ActorCatalog catalog, SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
+    {
+        var (service, outboxes) = (new RestoredService(catalog, snapshots.Count), new List<(int Group, Effect Effect)>());
+        foreach (var former in world.Groups)
+        {
+            var wrapped = new ObservedStateMachine(former, node: null, service.Groups[former.Number].Machine);
+            new SnapshotReading((sessions, _) => outboxes.AddRange(sessions.Effects.Select(one => (former.Number, one))), wrapped)
+                .Read(snapshots[former.Number], isLast: true);
+        }
+
+        foreach (var (group, effect) in outboxes) service.Deliver(group, effect);
+        return service.Start();
+    }
+
+    /// <summary>Restores the states of some state machines, without their outboxes.</summary>
+    public static RestoredService Of(ActorCatalog catalog, IReadOnlyList<ActorStateMachine> machines)
+    {
+        var service = new RestoredService(catalog, machines.Count);
+        foreach (var (machine, group) in machines.Zip(service.Groups))
+        {
+            var snapshot = new ArrayBufferWriter<byte>();
+            ((IStateMachine)machine).TakeSnapshot(snapshot);
+            var bytes = new ReadOnlySequence<byte>(snapshot.WrittenMemory);
+            group.Machine.RestoreNext(ref bytes, isFirst: true, isLast: true);
+        }
+
+        return service.Start();
+    }
+
+    public void Post(Action action) => Schedule(TimeSpan.Zero, action);
+
+    public override void Post(SendOrPostCallback d, object? state) => Post(() => d(state));
+
+    public IDisposable Schedule(TimeSpan delay, Action action)
+    {
+        var work = new Work { Action = action };
+        _work.Enqueue(work, (Now + delay, ++_posted));
+        return work;
+    }
+
+    public void Run(HandlerJob job) => Post(() => job.Run());
+
+    public void Resume(Action action) => Post(action);
+
+    /// <summary>Runs all that is due by a time from now, unless the caller is a part of that.</summary>
+    public void Settle(TimeSpan time = default)
+    {
+        if (_isRunning) return;
+        var (outer, end) = (Current, Now + time);
+        _isRunning = true;
+        try
+        {
+            while (_work.TryPeek(out var work, out var due) && due.At <= end)
+            {
+                _work.Dequeue();
+                Now = due.At;
+                SetSynchronizationContext(this);
+                work.Action?.Invoke();
+            }
+        }
+        finally
+        {
+            _isRunning = false;
+            SetSynchronizationContext(outer);
+        }
+    }
+
+    /// <summary>Without a synchronization context, a client continues on this thread.</summary>
+    public void Reply(Action reply) => Post(() => ProcessTasks.RunWithoutContext(reply));
+
+    private RestoredService Start()
+    {
+        foreach (var group in Groups) group.Machine.BeginTerm(group);
+        Settle(RunTime);
+        if (_deliveries.Exception?.InnerException is { } failure)
+            throw new InvalidOperationException($"A message failed after a restore: {failure.Message}", failure);
+        return this;
+    }
+
+    private Task PauseAsync(TimeSpan time)
+    {
+        var over = new TaskCompletionSource();
+        Schedule(time, () => ProcessTasks.RunWithoutContext(over.SetResult));
+        return over.Task;
+    }
+
+    /// <summary>Messages leave one after the other, so that none overtakes another of its lane.</summary>
+    private void Deliver(int group, Effect effect) => _deliveries = DeliverAsync(_deliveries, group, effect);
+
+    private async Task DeliverAsync(Task previous, int group, Effect effect)
+    {
+        await PauseAsync(TimeSpan.Zero).ConfigureAwait(false);
+        await previous.ConfigureAwait(false);
+        if (_catalog.CommandOf(group, effect with { Cluster = Groups[group].Cluster }) is { } command)
+            await _client.SendAsync(command, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private sealed class Work : IDisposable
+    {
+        public Action? Action { get; set; }
+
+        public void Dispose() => Action = null;
+    }
+
+    /// <summary>Has the timers of <c>Task.Delay</c>.</summary>
+    private sealed class Time(RestoredService service) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new Timer(service.Schedule(dueTime, () => callback(state)));
+    }
+
+    private sealed class Timer(IDisposable scheduled) : ITimer
+    {
+        public bool Change(TimeSpan dueTime, TimeSpan period) => false;
+
+        public void Dispose() => scheduled.Dispose();
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
+    }
+}

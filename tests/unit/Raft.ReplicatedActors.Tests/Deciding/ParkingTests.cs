@@ -1,0 +1,183 @@
+using Raft.Actors.Clients;
+using Raft.ReplicatedActors.Activations.Records;
+using Raft.ReplicatedActors.Inspection;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>A run that differs, or ends half done with nobody to tell, is parked for the operator.</summary>
+public sealed class ParkingTests : WorkerTests
+{
+    private int _runs;
+    private int _price = 10;
+
+    [Fact]
+    public void A_call_with_other_arguments_is_never_sent_and_the_entry_and_the_caller_get_both_versions()
+    {
+        var call = Get("ann").AskAsync(Buy());
+        _price = 12;
+
+        Node.FailOver();
+        OpenGate();
+        Pass(TimeSpan.FromSeconds(31));
+        Pass(TimeSpan.FromSeconds(31));
+
+        var parked = Assert.Single(Failed());
+        Assert.Contains(
+            """it sends Add {"Count":12} to Worker/shop where its earlier run sent Add {"Count":10} to Worker/shop""",
+            parked.Error);
+        Assert.Contains("Context.Once", parked.Error);
+        Assert.Equal(["""Add {"Count":10} to Worker/shop: no answer"""], parked.Steps);
+        Assert.EndsWith(parked.Error, Thrown<ActorFailedException>(call));
+        Assert.Equal((FailedMessageStatus.Parked, 10, 0), (parked.Status, CountOf("shop"), CountOf("stock")));
+        Assert.Equal(1, Now(Get("ann").AskAsync(new Add(1))));
+    }
+
+    [Fact]
+    public void A_run_that_leaves_a_command_out_commits_nothing()
+    {
+        Send(async (state, context) =>
+        {
+            state.Count++;
+            if (++_runs > 1) return "";
+            await context.Get<Worker>("bob").AskAsync(new Add(1));
+            throw new IOException();
+        });
+
+        Pass(TimeSpan.FromMinutes(1));
+
+        var parked = Assert.Single(Failed());
+        Assert.Contains("it has ended where its earlier run sent Add", parked.Error);
+        Assert.Equal((FailedMessageStatus.Parked, 0, 2), (parked.Status, CountOf("ann"), _runs));
+    }
+
+    [Fact]
+    public void A_parked_command_that_is_resent_goes_on_where_it_stopped()
+    {
+        ParkBuy();
+        _price = 10;
+
+        Assert.True(Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", Failed()[0].Id)));
+
+        Assert.Equal((1, 10, 1), (CountOf("ann"), CountOf("shop"), CountOf("stock")));
+        Assert.Empty(Failed());
+    }
+
+    [Fact]
+    public void A_callee_that_has_failed_half_done_is_listed_with_its_caller_and_goes_on_when_that_is_resent()
+    {
+        var inner = new Work(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("payer").AskAsync(new Add(10));
+            await Gate.Task;
+            return _runs++ == 0 ? throw new IOException() : $"{await context.Get<Worker>("payee").AskAsync(new Add(10))}";
+        }));
+        _ = Get("ann").AskAsync(new Work(Script((_, context) => context.Get<Worker>("bob").AskAsync(inner))));
+        Bank.Obstacle = () => new RaftUnavailableException("The caller is cut off.");
+        OpenGate();
+        Bank.Obstacle = null;
+        var parked = Assert.Single(Failed());
+        Assert.Equal("""  Add {"Count":10} to Worker/payer: done""", parked.Steps[1]);
+
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", parked.Id));
+
+        Assert.Equal((10, 10), (CountOf("payer"), CountOf("payee")));
+        Assert.Empty(Failed());
+    }
+
+    [Fact]
+    public async Task Discarding_it_frees_its_record_and_the_answers_of_its_receivers()
+    {
+        ParkBuy();
+
+        Assert.True(Now(Bank.Inspector.Messages.DiscardAsync("Worker", "ann", Failed()[0].Id)));
+        await Bank.DeliverAsync();
+        Pass(TimeSpan.FromHours(2));
+        Now(Get("ann").AskAsync(new Add(1)));
+
+        Assert.Equal((0, 0), (Bank.Machine.Store.Records.Bytes, Bank.Machine.Store.Calls.Count));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_handler_that_throws_half_done_is_parked_unless_its_caller_learns_of_it(bool hasCaller, int parked)
+    {
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            await context.Get<Worker>("bob").AskAsync(new Add(1));
+            await Gate.Task;
+            throw new ActorRefusedException("Sold out.");
+        });
+        if (!hasCaller) Node.ForgetLastCommand();
+
+        Node.FailOver();
+        OpenGate();
+
+        Assert.Equal((hasCaller, parked, 1), (call.IsFaulted, Failed().Count, CountOf("bob")));
+    }
+
+    [Fact]
+    public void The_error_of_a_half_done_command_says_so()
+    {
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            await context.Get<Worker>("bob").AskAsync(new Add(1));
+            throw new IOException();
+        });
+
+        Assert.EndsWith("The commands that it has awaited stay in effect.", Thrown<ActorFailedException>(call));
+    }
+
+    [Fact]
+    public void A_refusal_that_ends_a_message_half_done_is_listed_with_its_steps()
+    {
+        Send(async (_, context) =>
+        {
+            await context.Get<Worker>("bob").AskAsync(new Add(1));
+            return $"{await context.Get<Worker>("dan").AskAsync(new Add(-1))}";
+        });
+
+        Assert.Equal(
+            ["""Add {"Count":1} to Worker/bob: done""", """Add {"Count":-1} to Worker/dan: refused"""],
+            Assert.Single(Failed()).Steps);
+    }
+
+    [Fact]
+    public void A_record_that_grows_too_large_fails_its_own_handler_before_a_further_command_and_no_other()
+    {
+        var document = new Work(Script((state, _) => Task.FromResult(new string((char)('a' + (++state.Count % 2)), 300_000))));
+        Send(async (_, context) =>
+        {
+            for (var i = 0; i < 100; i++) await Record.ExceptionAsync(() => context.Get<Worker>("archive").AskAsync(document));
+            return "";
+        });
+
+        var parked = Assert.Single(Failed());
+        Assert.Contains("more than 16 MiB of answers", parked.Error);
+        Assert.Equal((HandlerRecord.MaxBytes / 300_000) + 1, CountOf("archive"));
+        Now(WorkAsync("eve", async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
+        Assert.Equal(1, CountOf("bob"));
+        Now(Bank.Inspector.Messages.DiscardAsync("Worker", "ann", parked.Id));
+        Assert.Equal(0, Bank.Machine.Store.Records.Bytes);
+    }
+
+    private void ParkBuy()
+    {
+        _ = Get("ann").AskAsync(Buy());
+        Node.ForgetLastCommand();
+        _price = 12;
+        Node.FailOver();
+        OpenGate();
+        Pass(TimeSpan.FromSeconds(31));
+        Pass(TimeSpan.FromSeconds(31));
+    }
+
+    private Work Buy() => new(Script(async (state, context) =>
+    {
+        await context.Get<Worker>("shop").AskAsync(new Add(_price));
+        await Gate.Task;
+        await context.Get<Worker>("stock").AskAsync(new Add(1));
+        return $"{++state.Count}";
+    }));
+}
