@@ -27,14 +27,22 @@ internal static class CompensationCheck
                         InterfaceRules.Undone,
                         path.Syntax.GetFirstToken().GetLocation(),
                         $"If {undo.TargetMethod.FullName()} undoes an earlier command, the step that has failed may still take "
-                        + "effect, later or in another run; undo only after an ActorRefusedException, or use a transaction");
+                        + "effect, later or in another run; " + (IsOfRefusal(path)
+                            ? "WhenAll can hide that failure behind a refusal, so catch the refusal in each branch"
+                            : "undo only after an ActorRefusedException, or use a transaction"));
             }
         }
     }
 
     private static IEnumerable<IOperation> FailingPathsOf(ITryOperation attempt) => attempt.Catches
-        .Where(clause => !clause.ExceptionType.IsNamed("Raft.ReplicatedActors", "ActorRefusedException"))
+        .Where(clause => !IsOfRefusal(clause) || attempt.Body.Descendants().Any(IsJoin))
         .Append<IOperation?>(attempt.Finally).OfType<IOperation>();
+
+    private static bool IsOfRefusal(IOperation path) => path is ICatchClauseOperation clause
+        && ((clause.Filter as IIsTypeOperation)?.TypeOperand ?? clause.ExceptionType)
+            .IsNamed("Raft.ReplicatedActors", "ActorRefusedException");
+
+    private static bool IsJoin(IOperation operation) => operation is IInvocationOperation { TargetMethod.Name: "WhenAll" };
 
     /// <summary>A command that gets the exception, or the same command with another text, only takes a note.</summary>
     private static bool MayUndo(IInvocationOperation late, IMethodSymbol early) =>

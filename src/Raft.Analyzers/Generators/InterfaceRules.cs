@@ -27,7 +27,7 @@ internal static class InterfaceRules
         New("RAFT017", "An actor does not handle a message");
 
     public static readonly DiagnosticDescriptor Unrepeatable =
-        New("RAFT018", "A method that awaits a command uses a random value", Whole);
+        New("RAFT018", "A method that awaits a command uses a value that differs", Whole);
 
     public static readonly DiagnosticDescriptor Stale =
         New("RAFT019", "A read-only method reads a field that commands change", Whole);

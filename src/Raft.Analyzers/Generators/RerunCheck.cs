@@ -1,43 +1,49 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
 
 /// <summary>
-/// Finds a value that a handler would not repeat on a new leader. The receiver keeps the first run's command, so the caller and
-/// the receiver would know different values.
+/// Finds a value that a second run of a handler would not repeat, and that reaches or decides an awaited command. That run would
+/// be parked.
 /// </summary>
 internal static class RerunCheck
 {
+    private const string Actors = "Raft.ReplicatedActors";
+
     /// <param name="graph">The compilation.</param>
     /// <param name="handler">A handler that is no transaction: the first run of one leaves nothing.</param>
     /// <param name="report">Gets the mistakes.</param>
     public static void Examine(CallGraph graph, IMethodSymbol handler, Reporter report)
     {
-        var code = graph.Reach(graph.CodeOf(handler), call => !call.IsStored() && !Telemetry.Is(call));
+        var code = graph.Reach(graph.CodeOf(handler), call => !call.IsStored() && !Telemetry.Is(call) && !IsInOnce(call))
+            .FindAll(operation => !IsInOnce(operation));
         foreach (var joining in code.Where(IsJoin).Select(graph.OwnerOf))
         {
             var own = graph.CodeOf(joining).ToArray();
             var branches = own.OfType<IAnonymousFunctionOperation>().Where(lambda => lambda.Symbol.IsAsync)
                 .SelectMany(lambda => lambda.Descendants())
                 .Concat(own.SelectMany(graph.TargetsOf).Where(IsLocalBranch).SelectMany(graph.CodeOf));
-            foreach (var drawn in graph.Reach(branches, Operations.IsOnThis).Where(Draws))
+            foreach (var drawn in graph.Reach(branches, Operations.IsOnThis).Where(Draws).Intersect(code))
                 report(
                     InterfaceRules.Unrepeatable,
                     drawn.Where(),
-                    $"Another parallel branch may get this value if {handler.FullName()} runs again; draw it before they begin");
+                    $"Another parallel branch may get this value if {handler.FullName()} runs again; draw it before they begin, "
+                    + "or in a Context.Once with a name of its own");
         }
 
         if (!code.Any(IsAwaitedCommand)) return;
         var flow = new ValueFlow(graph, code);
         foreach (var operation in code)
         {
-            if (RandomSourceOf(operation) is var (source, instead) && flow.From(operation).Any(step => Decides(step.User)))
+            if (Members.Find(operation) is var (rule, source) && RemedyFor(rule, source) is { } remedy
+                && operation.Type?.Name != "TimeProvider"
+                && flow.From(operation).Any(step => Decides(graph, step.User)))
                 report(
                     InterfaceRules.Unrepeatable,
                     operation.Where(),
-                    $"{source} differs if {handler.FullName()} runs again on a new leader, but the actors that it awaits keep "
-                    + $"what they got first; use {instead}, or, since that is not secret, pass a secret as an argument");
+                    $"{source} differs if {handler.FullName()} runs again, but each run must await the same commands; {remedy}");
         }
     }
 
@@ -47,24 +53,32 @@ internal static class RerunCheck
     private static bool IsLocalBranch(ISymbol method) =>
         method is IMethodSymbol { MethodKind: MethodKind.LocalFunction, IsAsync: true };
 
-    private static bool IsAwaitedCommand(IOperation operation) =>
-        operation is IInvocationOperation call && ActorSymbols.AwaitsCommand(call);
+    private static bool IsAwaitedCommand(IOperation operation) => operation is IInvocationOperation call
+        && (ActorSymbols.AwaitsCommand(call) || (call.TargetMethod.ContainingType.IsNamed(Actors, "ActorHandle")
+            && call.TargetMethod.Parameters.Any(parameter => parameter.Type.IsNamed(Actors, "ICommand"))));
+
+    /// <summary>A function that is stored elsewhere may be called without it, too.</summary>
+    private static bool IsInOnce(IOperation operation) => operation.Ancestors().Any(one =>
+        one is IDelegateCreationOperation { Parent.Parent: IInvocationOperation { TargetMethod: { Name: "Once" } once } }
+        && once.ContainingType.IsNamed(Actors, "ActorContext"));
 
     /// <summary>Whether the user of a value is an awaited command, or chooses whether one is sent.</summary>
-    private static bool Decides(IOperation user) => IsAwaitedCommand(user)
-        || (user is IConditionalOperation or ISwitchOperation or ILoopOperation && user.Descendants().Any(IsAwaitedCommand));
+    private static bool Decides(CallGraph graph, IOperation user) => IsAwaitedCommand(user)
+        || (user is IConditionalOperation or ISwitchOperation or ILoopOperation
+            && (user.Descendants().Any(IsAwaitedCommand)
+                || (user.Descendants().Any(Leaves) && graph.CodeOf(graph.OwnerOf(user))
+                    .Any(later => later.Syntax.SpanStart > user.Syntax.Span.End && IsAwaitedCommand(later)))));
+
+    private static bool Leaves(IOperation operation) => operation is IReturnOperation or IThrowOperation or IBranchOperation
+        && !operation.IsImplicit && operation.Syntax.Parent?.Kind() != SyntaxKind.SwitchSection;
 
     private static bool Draws(IOperation operation) => CallGraph.UsedBy(operation) is { Name: "NewGuid" or "Random" } member
-        && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ActorContext");
+        && member.ContainingType.IsNamed(Actors, "ActorContext");
 
-    private static (string Source, string Instead)? RandomSourceOf(IOperation operation) => operation switch
-    {
-        IInvocationOperation { TargetMethod: { Name: "NewGuid" or "CreateVersion7" } method }
-            when method.ContainingType.IsNamed("System", "Guid") => ($"Guid.{method.Name}", "Context.NewGuid()"),
-        IPropertyReferenceOperation { Property: { Name: "Shared" } shared }
-            when shared.ContainingType.IsNamed("System", "Random") => ("Random.Shared", "Context.Random"),
-        IObjectCreationOperation { Arguments.Length: 0 } created
-            when created.Type.IsNamed("System", "Random") => ("new Random()", "Context.Random"),
-        _ => null,
-    };
+    private static string? RemedyFor(DiagnosticDescriptor rule, string source) =>
+        rule.Equals(Rules.Clock) ? "use Context.UtcNow, or read it in Context.Once"
+        : !rule.Equals(Rules.Randomness) ? null
+        : source.StartsWith("Guid.", StringComparison.Ordinal) ? "use Context.NewGuid(), or for a secret, Context.Once"
+        : source is "Random.Shared" or "new Random()" ? "use Context.Random, or for a secret, Context.Once"
+        : "get it in Context.Once";
 }

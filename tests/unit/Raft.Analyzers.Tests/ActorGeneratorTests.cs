@@ -75,7 +75,7 @@ public sealed class ActorGeneratorTests
     [InlineData(
         $"{Cart} {{ public async Task<int> Sum() => 0; "
         + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
-        "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
+        "RAFT018: Guid.NewGuid differs if Cart.Add runs again, but each run must await the same commands; use Context.NewGuid()")]
     [InlineData(
         $"{Cart} {{ {Sum} public async Task Add() {{ var first = Context.NewGuid(); "
         + "async Task<string> One() => $\"{await Sum()} {first} {Context.NewGuid()}\"; await Task.WhenAll(One(), One()); } }",
@@ -163,13 +163,16 @@ public sealed class ActorGeneratorTests
     [InlineData("catch (ActorFailedException e) { await Refund(1); throw new Exception(\"failed\", e); }", true)]
     [InlineData("finally { await Payer.Add(1); }", true)]
     [InlineData("catch { Context.Tell(Payer, payer => payer.Add(1)); }", true)]
+    [InlineData("catch (Exception e) when (e is ActorRefusedException) { await Payer.Add(1); throw; }", false)]
     [InlineData("catch (TimeoutException) { await Payer.Add(1); }", true)]
     [InlineData("catch (ActorRefusedException) { await Payer.Add(1); throw; }", false)]
     [InlineData("catch { await Payer.Add(1); throw new ActorRefusedException(\"no\"); }", true)]
     [InlineData("catch { await Context.Get<ILog>(\"log\").Note(); throw; }", false)]
     [InlineData("catch (Exception e) { await Payer.Note(e.Message); throw; }", false)]
     [InlineData("catch { await Payer.Add(1); throw; }", false, "[Transaction]")]
-    public async Task An_undo_is_reported_unless_a_refusal_leads_to_it(string clause, bool isReported, string attribute = "")
+    [InlineData("catch (ActorRefusedException) { await Payer.Add(1); throw; }", true, "", "Task.WhenAll")]
+    public async Task An_undo_is_reported_unless_a_refusal_leads_to_it(
+        string clause, bool isReported, string attribute = "", string join = "")
     {
         var problems = await ProblemsAsync(Generate($$"""
             interface IAccount : IActor { Task Add(int sum); Task Note(string why); }
@@ -181,7 +184,7 @@ public sealed class ActorGeneratorTests
                 {{attribute}} public async Task Handle(string order)
                 {
                     await Payer.Add(-1);
-                    try { await Context.Get<IAccount>("bob").Add(1); } {{clause}}
+                    try { await {{join}}(Context.Get<IAccount>("bob").Add(1)); } {{clause}}
                 }
             }
             """));

@@ -31,17 +31,28 @@ public sealed class HandlerCheckTests
     [InlineData("=> await Send(Guid.NewGuid().ToString()); Task Send(string id) => Other.Put(id);")]
     [InlineData("=> await Other.Put(new Order().Id); class Order { public string Id { get; } = $\"{Guid.NewGuid()}\"; }")]
     [InlineData("{ if (Random.Shared.Next(2) == 0) await Other.Put(\"won\"); }")]
-    public async Task A_random_value_that_reaches_an_awaited_command_is_reported(string command) =>
+    [InlineData("=> await Other.Put($\"{DateTime.UtcNow}\");")]
+    [InlineData("{ if (TimeProvider.System.GetUtcNow().Hour < 12) await Other.Put(\"early\"); }")]
+    [InlineData("=> await Other.Put(System.Security.Cryptography.RandomNumberGenerator.GetHexString(8));")]
+    [InlineData("=> await Other.Put(await Context.Once(\"a\", () => \"\") + Environment.TickCount);")]
+    [InlineData("{ if (DateTime.UtcNow.Hour > 5) return; await Other.Put(\"early\"); }")]
+    public async Task A_clock_or_a_random_value_that_reaches_an_awaited_command_is_reported(string command) =>
         Assert.Equal(["RAFT018"], await ProblemsAsync(command: command));
 
     [Theory]
     [InlineData("{ await Task.Delay(Random.Shared.Next(9)); await Other.Put(\"late\"); }")]
     [InlineData("{ State.Name = Guid.NewGuid().ToString(); await Other.Put(\"named\"); }")]
-    public async Task One_that_stays_in_the_handler_is_not(string command) => Assert.Empty(await ProblemsAsync(command: command));
+    [InlineData("=> await Other.Put(await Context.Once(\"a\", () => $\"{DateTime.UtcNow}\"));")]
+    [InlineData("=> await Other.Put(await Context.Once(\"a\", Id)); static string Id() => Guid.NewGuid().ToString();")]
+    [InlineData("=> await Other.Put(await Context.Once(\"a\", () => Id())); static string Id() => $\"{Guid.NewGuid()}\";")]
+    [InlineData("=> await Task.WhenAll(new[] { 1 }.Select(async n => await Context.Once($\"{n}\", () => Context.NewGuid())));")]
+    public async Task One_that_stays_in_the_handler_or_comes_through_Once_is_not(string command) =>
+        Assert.Empty(await ProblemsAsync(command: command));
 
     [Theory]
     [InlineData("=> State.Parts.ForEach(async part => part.Price = await Task.FromResult(1));")]
     [InlineData("{ _ = State.RaiseLater(); }")]
+    [InlineData("{ _ = Other.Put(\"forgotten\"); }")]
     [InlineData("{ _job = Later(); } Task _job; async Task Later() => State.Parts.Add(await Task.FromResult(new Quote()));")]
     public async Task Work_that_changes_the_state_after_its_handler_is_reported(string command) =>
         Assert.Equal(["RAFT020"], await ProblemsAsync(command: command));
@@ -54,6 +65,7 @@ public sealed class HandlerCheckTests
         ActorDiagnostics.IdsAsync($$"""
             using System;
             using System.Collections.Generic;
+            using System.Linq;
             using System.Text.Json.Serialization;
             using System.Threading.Tasks;
             using Raft.ReplicatedActors;
