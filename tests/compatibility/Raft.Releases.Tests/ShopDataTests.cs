@@ -21,11 +21,9 @@ public sealed class ShopDataTests
     private static readonly Doors Open = new(AreOpen: true);
     private static readonly ClaimsPrincipal Bob = new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, "8")], "test"));
 
-    public static IEnumerable<object[]> Folders =>
-        from release in Records.Releases
-        from kind in (string[])["shop", "shop-stores"]
-        where File.Exists(Records.PathOf(release, $"data/{kind}.txt"))
-        select new object[] { release, kind };
+    public static IEnumerable<object[]> Folders => FoldersOf("shop", "shop-stores");
+
+    public static IEnumerable<object[]> Handlers => FoldersOf("handlers");
 
     [Theory]
     [MemberData(nameof(Folders))]
@@ -74,6 +72,33 @@ public sealed class ShopDataTests
         await AssertWholeAsync(fixture, shop);
         await AssertGoesOnAsync(shop);
     }
+
+    [Theory]
+    [MemberData(nameof(Handlers))]
+    public async Task The_half_done_handlers_of_a_release_are_finished_once(string release, string kind)
+    {
+        using var fixture = new Fixture(release, kind);
+        await using var shop = await ShopService.StartAsync(fixture.Folder, new OrderCopy(0), Open);
+        var messages = shop.Get<ActorInspector>().Messages;
+
+        Assert.Equal(2, (await messages.ResendAllAsync(new FailedMessageFilter())).Count);
+
+        foreach (var name in fixture["payroll"].Select(words => words[0]))
+        {
+            await Eventually.TrueAsync(async () => await shop.Actors.Get<IPayroll>(name).Payments() > 0);
+            Assert.Equal((name, 111), (name, await shop.Actors.Get<IPurse>(name).Total()));
+        }
+
+        await shop.Actors.Get<IPayroll>("keyed").WithIdempotencyKey(IdempotencyKey.Parse("pay")).Pay(true, null, default);
+        Assert.Equal(1, await shop.Actors.Get<IPayroll>("keyed").Payments());
+        Assert.Empty((await messages.ListAsync()).Messages);
+    }
+
+    private static IEnumerable<object[]> FoldersOf(params string[] kinds) =>
+        from release in Records.Releases
+        from kind in kinds
+        where File.Exists(Records.PathOf(release, $"data/{kind}.txt"))
+        select new object[] { release, kind };
 
     private static OrderCopy CopyOf(Fixture fixture) => new(long.Parse(fixture["copy"].Single()[0], provider: null));
 

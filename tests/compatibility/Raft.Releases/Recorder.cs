@@ -16,9 +16,13 @@ internal static class Recorder
             case ["shop", var folder, var expected, .. var settings]:
                 await File.WriteAllLinesAsync(expected, await ShopJournal.WriteAsync(folder, settings));
                 return 0;
+            case ["handlers", var folder, var expected]:
+                await File.WriteAllLinesAsync(expected, await HandlerJournal.WriteAsync(folder));
+                return 0;
             default:
                 await Console.Error.WriteLineAsync(
-                    "Usage: Raft.Releases embedded FOLDER EXPECTED HOCON | shop FOLDER EXPECTED [KEY=VALUE...]");
+                    "Usage: Raft.Releases embedded FOLDER EXPECTED HOCON | shop FOLDER EXPECTED [KEY=VALUE...]"
+                    + " | handlers FOLDER EXPECTED");
                 return 2;
         }
     }

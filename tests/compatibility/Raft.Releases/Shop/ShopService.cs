@@ -49,6 +49,7 @@ internal sealed class ShopService : IAsyncDisposable
         builder.UseRaft(raft => raft.AddStateMachine<Ledger>("ledger").AddLocks().AddPersistence().AddActors(actors => actors
             .PlaceBy<Order>(name => name.Split('/')[0])
             .Retry<Warehouse>(new RetryPolicy { MaxAttempts = 1 })
+            .Retry<Payroll>(new RetryPolicy { MaxAttempts = 1 })
             .Project<Order, OrderState>("orders", _ => copy)));
         var host = builder.Build();
         await host.StartAsync();
