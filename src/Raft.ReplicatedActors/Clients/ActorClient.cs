@@ -333,7 +333,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
             if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
                 await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
-            if (!outcome.ParkedAs.IsEmpty) await ConfirmAnswerAsync(slot, call, outcome, cancellationToken).ConfigureAwait(false);
+            if (!outcome.ParkedAs.IsEmpty)
+                await ConfirmAnswerAsync(slot, call, key, outcome, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
         catch (RequestRefusedException e) when (e.Message.EndsWith(Outcomes.KeyIsUnused, StringComparison.Ordinal))
@@ -353,18 +354,25 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     }
 
     /// <summary>A command that has ended half done stays with the operator unless its caller gets the error.</summary>
-    private async Task ConfirmAnswerAsync(int slot, Call call, Outcome outcome, CancellationToken cancellationToken)
+    /// <exception cref="OutcomeUnknownException">The operator has it, and so may resend it.</exception>
+    private async Task ConfirmAnswerAsync(int slot, Call call, IdempotencyKey? key, Outcome outcome, CancellationToken stop)
     {
         var told = new ResolveMessage { Id = outcome.ParkedAs, IsDiscarded = true, IsTold = true };
         var command = CommandOf(new Call { Kind = call.Kind, Name = call.Name, Resolve = told });
         try
         {
-            await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
+            var applied = await router.ProposeAsync(slot, command, key: null, stop).ConfigureAwait(false);
+
+            // An earlier call with the key may have taken it out.
+            if (key is not null || ResolvedMessage.Parser.ParseFrom(Outcomes.Parse(applied.Result).Result).IsFound) return;
         }
         catch (RaftClientException)
         {
-            // Then both learn of it.
+            // The error below says more.
         }
+
+        throw new OutcomeUnknownException(
+            $"{call.Type} has ended half done and is parked, so an operator may finish it. {outcome.Refused}{outcome.Failed}");
     }
 
     /// <summary>

@@ -116,8 +116,10 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         foreach (var operation in history)
         {
             if (operation.Request.Tag is not ActorCall { Message: INumbered command }) continue;
+
+            // These clients confirm no failure, so the operator may resend a parked command.
             if (operation.Outcome == OperationOutcome.NotDone || (operation.Outcome == OperationOutcome.Done
-                && Outcome.Parser.ParseFrom(operation.Result.Span).OutcomeCase != Outcome.OutcomeOneofCase.Result))
+                && Outcome.Parser.ParseFrom(operation.Result.Span) is { HasResult: false, ParkedAs.IsEmpty: true }))
                 _audit.OnNotSucceeded(command, operation.Outcome);
         }
 

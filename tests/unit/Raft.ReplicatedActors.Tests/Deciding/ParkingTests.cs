@@ -72,11 +72,12 @@ public sealed class ParkingTests : WorkerTests
             await Gate.Task;
             return _runs++ == 0 ? throw new IOException() : $"{await context.Get<Worker>("payee").AskAsync(new Add(10))}";
         }));
-        _ = Get("ann").AskAsync(new Work(Script((_, context) => context.Get<Worker>("bob").AskAsync(inner))));
+        var call = Get("ann").AskAsync(new Work(Script((_, context) => context.Get<Worker>("bob").AskAsync(inner))));
         Bank.Obstacle = () => new RaftUnavailableException("The caller is cut off.");
         OpenGate();
         Bank.Obstacle = null;
         var parked = Assert.Single(Failed());
+        Assert.Contains("an operator may finish it", Thrown<OutcomeUnknownException>(call));
         Assert.Equal("""  Add {"Count":10} to Worker/payer: done""", parked.Steps[1]);
 
         Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", parked.Id));
