@@ -116,7 +116,7 @@ public sealed class ReorderedCallTests : WorkerTests
         Pass(TimeSpan.FromSeconds(2));
         await Bank.DeliverAsync();
 
-        Assert.Equal((2, "ab"), (_runs, TextOf("bob")));
+        Assert.Equal((2, "ab", 0), (_runs, TextOf("bob"), Failed().Count));
     }
 
     [Fact]

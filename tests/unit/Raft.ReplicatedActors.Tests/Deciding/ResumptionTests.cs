@@ -105,7 +105,10 @@ public sealed class ResumptionTests : WorkerTests
     {
         var transfer = Transfer();
         var call = WorkAsync("boss", (_, context) => context.Get<Worker>("ann").AskAsync(transfer));
+        Node.FailOver();
 
+        // This release shuts out the calls of the first term.
+        Now(WorkAsync("eve", async (_, context) => $"{await context.Get<Worker>("log").AskAsync(new Add(1))}"));
         Node.FailOver();
         OpenGate();
 
