@@ -70,7 +70,7 @@ internal static class RerunCheck
                     .Any(later => later.Syntax.SpanStart > user.Syntax.Span.End && IsAwaitedCommand(later)))));
 
     private static bool Leaves(IOperation operation) => operation is IReturnOperation or IThrowOperation or IBranchOperation
-        && !operation.IsImplicit && operation.Syntax.Parent?.Kind() != SyntaxKind.SwitchSection;
+        && !operation.IsImplicit && !operation.Syntax.Parent.IsKind(SyntaxKind.SwitchSection);
 
     private static bool Draws(IOperation operation) => CallGraph.UsedBy(operation) is { Name: "NewGuid" or "Random" } member
         && member.ContainingType.IsNamed(Actors, "ActorContext");
