@@ -44,7 +44,8 @@ public sealed class ScenarioRequest
         ExpectDone();
         try
         {
-            return _operation.ResultAs<T>() ?? throw _cluster.Failed(
+            var result = _operation.ResultAs<T>();
+            return result is not null || typeof(T).IsValueType ? result : throw _cluster.Failed(
                 $"{this} is expected to give a result of type {typeof(T).Name}",
                 "it gave null (to expect that, use ExpectDone(null))");
         }
