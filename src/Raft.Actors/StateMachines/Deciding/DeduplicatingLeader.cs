@@ -60,7 +60,7 @@ internal sealed class DeduplicatingLeader(
 
     public void OnReports(MemberReports members)
     {
-        var isNews = Members != members;
+        var isNews = (Members.Format, Members.ConfirmState) != (members.Format, members.ConfirmState);
         Members = members;
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }

@@ -60,7 +60,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     {
         var outcome = job.Outcome;
         if (job is { IsIgnored: false, Call.Mark: { } mark }) outcome = new Outcome(outcome) { Mark = mark };
-        if (job is { Call.Chain.Count: 0, Outcome: { HasFailed: true, Thrown: null }, IsIgnored: false }
+        if (job is { Call.Chain.Count: 0, Outcome.HasFailed: true, IsIgnored: false }
             && job.Record is { Parking: Parking.Untold })
             outcome = new Outcome(outcome) { Failed = $"{outcome.Failed} The commands that it has awaited stay in effect." };
         if (job is { IsIgnored: false, Call.Chain.Count: > 0, Outcome.HasResult: false, Record: { } record })

@@ -42,6 +42,26 @@ public sealed class BackupTests : WorkerTests
     }
 
     [Fact]
+    public void Backups_do_not_give_a_handler_that_hangs_its_time_again()
+    {
+        var hanging = WorkAsync("ann", async (_, _) =>
+        {
+            await Gate.Task;
+            return "";
+        });
+
+        for (var backup = 0; backup < 2; backup++)
+        {
+            Assert.Null(Bank.Hold.Hold(freezes: false));
+            Pass(TimeSpan.FromSeconds(10));
+            Bank.Hold.Open();
+            Pass(TimeSpan.FromSeconds(20));
+        }
+
+        Assert.Contains("HandlerTimeout", Thrown<ActorFailedException>(hanging), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_group_gives_no_backup_while_a_member_may_run_handlers_without_records()
     {
         Node.MembersFormat = Formats.Rows;

@@ -226,7 +226,7 @@ public sealed class CallTests : WorkerTests
         Pass(TimeSpan.FromSeconds(33));
 
         Assert.Equal(before, attempts);
-        if (isAwaited) Assert.Contains("Add was held up: No space", Thrown<ActorFailedException>(call), StringComparison.Ordinal);
+        if (isAwaited) Assert.Contains("Add was held up: No space", Thrown<OutcomeUnknownException>(call));
     }
 
     private SnapshotHeader Header()

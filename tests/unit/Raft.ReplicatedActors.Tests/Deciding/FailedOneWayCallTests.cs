@@ -66,7 +66,7 @@ public sealed class FailedOneWayCallTests : WorkerTests
             return "";
         }));
 
-        Assert.EndsWith("bob: It is too large.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("bob: It is too large.", failure.Message, StringComparison.Ordinal);
         Assert.Equal(0, CountOf("bob"));
     }
 }

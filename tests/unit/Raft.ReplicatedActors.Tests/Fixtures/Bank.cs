@@ -62,7 +62,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         {
             Group = _catalog.Groups == 1 ? 0 : null,
             Runner = _node ?? new FakeNode(() => Now, Keep),
-            Calls = () => ((ActorClient)Actors!).OfHandlers is var calls && (Obstacle is not null || Node.LosesCalls)
+            Calls = () => ((ActorClient)Actors!).OfHandlers is var calls
+                && (Obstacle is not null || Node.LosesCalls || groups is not null)
                 ? new RemoteCalls(calls)
                 : calls,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
