@@ -40,14 +40,23 @@ internal sealed class LocalCommand(byte[] bytes, TraceParent? trace, IDecidingLe
 
     public void GiveUp(string why) => End(answer: null);
 
-    /// <param name="answer">That of its applied decision; null if it has none.</param>
-    public void End(ReadOnlyMemory<byte>? answer) => runner.Resume(() =>
+    /// <summary>Returns its answer. The token ends only the wait.</summary>
+    public async Task<ReadOnlyMemory<byte>> WaitAsync(CancellationToken stop)
     {
-        // Under a context, the client's part would continue in the thread pool.
+        using var cancelled = stop.Register(() => Complete(() => TrySetCanceled(stop)));
+        return await Task.ConfigureAwait(false);
+    }
+
+    /// <param name="answer">That of its applied decision; null if it has none.</param>
+    public void End(ReadOnlyMemory<byte>? answer) => Complete(
+        () => answer is { } result ? TrySetResult(result) : TrySetException(new RequestRefusedException(NotTaken)));
+
+    /// <summary>Under a synchronization context, the client's part would continue in the thread pool.</summary>
+    private void Complete(Func<bool> set) => runner.Resume(() =>
+    {
         var outer = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        if (answer is { } result) SetResult(result);
-        else SetException(new RequestRefusedException(NotTaken));
+        set();
         SynchronizationContext.SetSynchronizationContext(outer);
     });
 }

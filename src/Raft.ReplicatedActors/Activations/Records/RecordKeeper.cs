@@ -60,7 +60,7 @@ internal sealed class RecordKeeper(
     }
 
     /// <summary>Gives the leader a command of one of its handlers, behind the entry with its step. Thread-safe.</summary>
-    public Task<ReadOnlyMemory<byte>> SendAsync(ActorJob job, Saving saving, ActorCommand command)
+    public Task<ReadOnlyMemory<byte>> SendAsync(ActorJob job, Saving saving, ActorCommand command, CancellationToken stop)
     {
         var trace = Activity.Current is { } span ? Spans.ParentOf(span) : default(TraceParent?);
         var receiver = ActorKey.Of(command.Call.Kind, command.Call.Name);
@@ -77,7 +77,7 @@ internal sealed class RecordKeeper(
             Accept(local);
             if (sequencer.Activations.Find(receiver)?.Running?.Command != local) Flush();
         });
-        return local.Task;
+        return local.WaitAsync(stop);
     }
 
     /// <summary>Appends the steps whose receivers are running, before any entry that may rest on them.</summary>

@@ -124,8 +124,7 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
             throw new OperationCanceledException($"The handler of {job.Call.Type} has ended.");
         return await attempts.SendAsync(call, key, consistency: null, stop).ConfigureAwait(true);
 
-        Task<ReadOnlyMemory<byte>> Submit(ActorCommand command) =>
-            job.Sequencer.Records.SendAsync(job, saving, command).WaitAsync(stop);
+        Task<ReadOnlyMemory<byte>> Submit(ActorCommand command) => job.Sequencer.Records.SendAsync(job, saving, command, stop);
     }
 
     private async Task<Outcome> ReplayAsync(RunStep step)
