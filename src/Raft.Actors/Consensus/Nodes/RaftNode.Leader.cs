@@ -148,6 +148,8 @@ internal sealed partial class RaftNode
     private string? ReasonToStepDown(Leadership leader)
     {
         var limit = _settings.ElectionTimeoutMax;
+        var isSoleVoter = _members.Current is { IsJoint: false, VoterIds: [var sole] } && sole == _context.Id;
+        if (isSoleVoter && !_journal.IsStalled) return null;
         return _journal.IsStalled ? $"its disk has been stalled for {limit.TotalMilliseconds} ms"
             : Now - leader.State.Rounds.UnconfirmedSince > limit ? $"no majority answered for {limit.TotalMilliseconds} ms"
             : null;

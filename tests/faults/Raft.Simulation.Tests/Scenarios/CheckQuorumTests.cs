@@ -9,6 +9,21 @@ public sealed class CheckQuorumTests
     private static readonly ScenarioOptions WithTimers = new() { HasElectionTimers = true };
 
     /// <summary>Writes on the old leader end with an unknown outcome; reads are reported as not done.</summary>
+    [Fact]
+    public void A_sole_voter_leads_on_after_a_pause()
+    {
+        using var cluster = new SimulatedCluster(1, seed: 1, WithTimers).Start();
+        var leader = cluster.AwaitLeader(TimeSpan.FromSeconds(5));
+
+        cluster.Pause(leader);
+        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.Resume(leader);
+        cluster.Run(TimeSpan.FromSeconds(5));
+
+        cluster.ExpectLeader(leader);
+        cluster.ExpectTerm(leader, 1);
+    }
+
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]
     public void An_isolated_leader_steps_down_and_tells_its_clients(long seed)
