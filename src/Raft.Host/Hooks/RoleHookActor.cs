@@ -50,12 +50,6 @@ internal sealed class RoleHookActor : ReceiveActor, IDisposable
         Receive<Ended>(OnEnded);
     }
 
-    protected override void PreStart()
-    {
-        Context.System.EventStream.Subscribe(Self, typeof(RoleChanged));
-        Context.System.EventStream.Subscribe(Self, typeof(NodeHalted));
-    }
-
     /// <summary>Cancels the current run.</summary>
     protected override void PostStop()
     {

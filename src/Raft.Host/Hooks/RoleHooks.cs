@@ -1,5 +1,6 @@
 using Akka;
 using Akka.Actor;
+using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 
 namespace Raft.Host.Hooks;
@@ -16,6 +17,10 @@ internal static class RoleHooks
     {
         if (options.IsEmpty) return;
         var hooks = system.ActorOf(Props.Create(() => new RoleHookActor(options, group, node)), $"raft-{group}-hooks");
+
+        // The actor may start later than the node.
+        system.EventStream.Subscribe(hooks, typeof(RoleChanged));
+        system.EventStream.Subscribe(hooks, typeof(NodeHalted));
 
         // After the phase in which a leader transfers leadership.
         CoordinatedShutdown.Get(system).AddTask(

@@ -54,7 +54,8 @@ internal sealed class RunningNode : IRunningSystem
         try
         {
             var halted = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
-            node.System.ActorOf(Props.Create(() => new HaltListener(node.Self.Id, halted)));
+            node.System.EventStream.Subscribe(
+                node.System.ActorOf(Props.Create(() => new HaltListener(node.Self.Id, halted))), typeof(NodeHalted));
             var names = new KnownNames(node.Data.Folder, node.KnownMembers, new HostPort(node.Self.Host, node.Self.Port));
             if (node.GetGroups().Runtime.Starter.NodesOfCluster is { } directory) names.Guard(directory);
             await node.StartAsync().ConfigureAwait(false);
@@ -111,11 +112,7 @@ internal sealed class RunningNode : IRunningSystem
     /// <summary>Ends the process when the node has halted.</summary>
     private sealed class HaltListener : ReceiveActor
     {
-        public HaltListener(NodeId node, TaskCompletionSource<Ending> halted)
-        {
-            Context.System.EventStream.Subscribe(Self, typeof(NodeHalted));
-            Receive<NodeHalted>(message =>
-                halted.TrySetException(new ProcessEndException($"{node} halted: {message.Reason}")));
-        }
+        public HaltListener(NodeId node, TaskCompletionSource<Ending> halted) => Receive<NodeHalted>(
+            message => halted.TrySetException(new ProcessEndException($"{node} halted: {message.Reason}")));
     }
 }

@@ -18,6 +18,8 @@ internal sealed class InProcessNode : IAsyncDisposable
     private InProcessNode(Dictionary<string, string> variables) =>
         _run = Task.Run(() => CommandLine.RunAsync([], ["node"], isTerminal: false, variables, _stop.Token));
 
+    public bool HasEnded => _run.IsCompleted;
+
     /// <summary>Starts the node and waits until it listens. As a killed one, it won't hand over the leadership.</summary>
     public static async Task<InProcessNode> StartAsync(Dictionary<string, string> variables)
     {

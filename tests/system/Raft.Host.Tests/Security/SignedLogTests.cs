@@ -108,7 +108,11 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync("receipt 3", 0, "signatures");
 
         Assert.True(ForgeJournal("n1"));
-        Assert.NotEqual(0, (await CommandLine.RunAsync([], ["receipt", "3", "--node", Url])).ExitCode);
+
+        // A node whose disk has stalled steps down, and reads no entry until it leads again.
+        var last = await Eventually.GetAsync(
+            () => CommandLine.RunAsync([], ["receipt", "3", "--node", Url]), run => run.ExitCode == 0 || node.HasEnded);
+        Assert.NotEqual(0, last.ExitCode);
 
         Assert.Contains("entry 3 is not the one that was signed", await node.FailureAsync(), StringComparison.Ordinal);
     }
