@@ -27,6 +27,8 @@ internal sealed class Progress
     private readonly InflightWindow _inflight;
     private bool _probeOutstanding;
     private long _matchRound;
+    private long _probeRound;
+    private LogIndex _firstIndex;
     private (LogIndex Match, long? Offset) _observed;
     private TimeSpan _movedAt;
 
@@ -161,6 +163,13 @@ internal sealed class Progress
     {
         if (match > Match) (Match, _matchRound) = (match, newestRound);
         _inflight.Free(match);
+        if (Mode == ReplicationMode.Probe && Match.Next() < _firstIndex)
+        {
+            // A slow disk makes the follower answer each probe like this, so another one for each answer would never end.
+            if (newestRound > _probeRound) (_probeOutstanding, _probeRound) = (false, newestRound);
+            return;
+        }
+
         if (Mode == ReplicationMode.Probe || (Mode == ReplicationMode.Snapshot && Match >= Next.Previous() && HasState))
             Enter(ReplicationMode.Replicate);
         Next = LogIndex.Max(Next, Match.Next());
@@ -171,6 +180,7 @@ internal sealed class Progress
     /// </summary>
     public void OnCompacted(LogIndex firstIndex)
     {
+        _firstIndex = firstIndex;
         if (Next >= firstIndex) return;
         if (Mode == ReplicationMode.Replicate) Enter(ReplicationMode.Probe);
         else _probeOutstanding = false;

@@ -19,6 +19,24 @@ public sealed class ProgressTests
     }
 
     [Fact]
+    public void Answers_from_before_the_first_entry_bring_one_probe_in_each_round()
+    {
+        var progress = new Progress(new LogIndex(10), window: 4, windowBytes: long.MaxValue, TimeSpan.Zero);
+        bool Probes(long round)
+        {
+            progress.OnAccepted(LogIndex.Zero, round);
+            progress.OnCompacted(new LogIndex(5));
+            var canSend = progress.CanSend;
+            if (canSend) progress.OnSent(new LogIndex(12), bytes: 1);
+            return canSend;
+        }
+
+        Probes(round: 1);
+
+        Assert.Equal([true, false, false, true, false], [Probes(2), Probes(2), Probes(2), Probes(3), Probes(3)]);
+    }
+
+    [Fact]
     public void A_follower_that_lacks_committed_entries_and_gets_none_does_not_get_on()
     {
         var progress = new Progress(new LogIndex(10), window: 4, windowBytes: long.MaxValue, TimeSpan.Zero);
