@@ -60,7 +60,10 @@ public sealed class ActorGenerator : IIncrementalGenerator
             .Where(overloads => overloads.All(method => Waiting.NeverWaits(method, compilation, cancellationToken)))
             .Select(overloads => $", \"{overloads.Key}\"");
         return $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(actor)}){string.Concat(synchronous)})]\n"
-            + SettersOf(actor, compilation) + MistakesOf(actor, compilation);
+            + Marks("ActorSetter", actor, method => Setters.IsSetter(method, compilation))
+            + Marks("ActorRelay", actor, method => Waiting.WaitsOnlyForActors(method, compilation, cancellationToken)
+                && !Waiting.NeverWaits(method, compilation, cancellationToken))
+            + MistakesOf(actor, compilation);
     }
 
     /// <summary>Returns the handlers by the names under which a host looks them up. Overloads share a name.</summary>
@@ -73,10 +76,10 @@ public sealed class ActorGenerator : IIncrementalGenerator
         return calls.Concat(handlers).GroupBy(one => one.Name, one => one.Method);
     }
 
-    private static string SettersOf(INamedTypeSymbol actor, Compilation compilation) => string.Concat(
+    private static string Marks(string attribute, INamedTypeSymbol actor, Func<IMethodSymbol?, bool> holds) => string.Concat(
         from handler in HandlersOf(actor)
-        where handler.All(method => Setters.IsSetter(method, compilation))
-        select $"[assembly: {Attributes}.ActorSetter(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\")]\n");
+        where handler.All(holds)
+        select $"[assembly: {Attributes}.{attribute}(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\")]\n");
 
     private static string MistakesOf(INamedTypeSymbol actor, Compilation compilation) => string.Concat(
         from handler in HandlersOf(actor)

@@ -160,13 +160,6 @@ internal sealed class ActorJob(
 
     public override bool RecordsShapes => sequencer.RecordsShapes;
 
-    /// <summary>The step of its caller must not wait in memory while the handler works outside.</summary>
-    protected override Task OnWaiting(Task waiting)
-    {
-        if (Command is LocalCommand && Record?.HasSent != true) Scheduler.Turns.Post(Sequencer.Records.Flush);
-        return waiting;
-    }
-
     /// <summary>A message would be tried again and again, each time up to its first use of the state.</summary>
     protected override bool MayDelete =>
         !IsQuery && !MayBeRetried && Timer is null && Handler is { NeedsContext: true, IsAsynchronous: false };

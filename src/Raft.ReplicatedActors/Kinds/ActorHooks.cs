@@ -24,6 +24,10 @@ internal sealed class ActorHooks(Type actor)
     /// <summary>Whether the source generator has seen that the task of a method has always ended when it returns.</summary>
     public bool NeverWaits(string method) => _synchronous.Contains(method);
 
+    /// <summary>Whether the source generator has seen that a handler awaits nothing but calls of actors.</summary>
+    public bool IsRelay(string handler) =>
+        actor.Assembly.GetCustomAttributes<ActorRelayAttribute>().Any(one => one.Actor == Open(actor) && one.Handler == handler);
+
     /// <summary>Returns what the source generator has found wrong with a handler, as a sentence; null for nothing.</summary>
     public string? MistakeIn(string handler) => actor.Assembly.GetCustomAttributes<ActorMistakeAttribute>()
         .FirstOrDefault(one => one.Actor == Open(actor) && one.Handler == handler)?.Message;

@@ -49,6 +49,7 @@ internal static class HandlerFinder
             {
                 NeverWaits = hooks.NeverWaits(declared.Name),
                 FollowsWait = hooks.MayWaitInActivation,
+                IsRelay = hooks.IsRelay(declared.Name),
                 IsSetter = hooks.IsSetter(declared.Name),
                 Mistake = hooks.MistakeIn(declared.Name),
             };
@@ -71,6 +72,7 @@ internal static class HandlerFinder
                 : (new HandlerMethod(method)
                 {
                     FollowsWait = hooks.MayWaitInActivation,
+                    IsRelay = hooks.IsRelay(signature),
                     IsSetter = hooks.IsSetter(signature),
                     Mistake = hooks.MistakeIn(signature),
                 }, message);

@@ -21,6 +21,9 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     /// <summary>Whether it returns a task that has always ended.</summary>
     public bool NeverWaits { get; init; }
 
+    /// <summary>Whether it awaits nothing but calls of actors.</summary>
+    public bool IsRelay { get; init; }
+
     /// <summary>Whether the activation of its actor may wait, and so the handler with it.</summary>
     public bool FollowsWait { get; init; }
 

@@ -35,6 +35,10 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
 
     public bool IsTransaction { get; } = method.IsTransaction;
 
+    /// <summary>Whether it may await something other than actors, such as an HTTP request.</summary>
+    public bool MayWorkOutside { get; } =
+        method.IsAsynchronous && (!method.IsRelay || method.FollowsWait || method.IsTransaction);
+
     /// <summary>Whether commands that it sends can take effect without its own.</summary>
     public bool CanAwaitCommands => IsCommand && IsAsynchronous && !IsTransaction;
 

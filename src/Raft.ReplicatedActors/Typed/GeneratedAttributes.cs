@@ -50,6 +50,19 @@ public sealed class ActorSetterAttribute(Type actor, string handler) : Attribute
     public string Handler => handler;
 }
 
+/// <summary>For generated code: names a handler that awaits nothing but calls of actors.</summary>
+/// <param name="actor">The class.</param>
+/// <param name="handler">The name of the method; for a record, as in <c>Handle(Deposit)</c>.</param>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true), EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ActorRelayAttribute(Type actor, string handler) : Attribute
+{
+    /// <summary>The class.</summary>
+    public Type Actor => actor;
+
+    /// <summary>The name of the method.</summary>
+    public string Handler => handler;
+}
+
 /// <summary>For generated code: names a handler that would lose data, so that its commands fail.</summary>
 /// <param name="actor">The class.</param>
 /// <param name="handler">The name of the method; for a record, as in <c>Handle(Deposit)</c>.</param>

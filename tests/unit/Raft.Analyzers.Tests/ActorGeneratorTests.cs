@@ -206,6 +206,31 @@ public sealed class ActorGeneratorTests
                 tree => tree.ToString().Contains("ActorClass(typeof(global::C), \"Go\")", StringComparison.Ordinal)));
 
     [Theory]
+    [InlineData("async Task<int> Go() => await Other.Go() + await Other.Go();", true)]
+    [InlineData("Task<int> Go() => Other.Go();", true)]
+    [InlineData("async Task<int> Go() { await Other.Go(); await Task.Yield(); return 1; }", false)]
+    [InlineData("async Task<int> Go() { await using var all = new System.IO.MemoryStream(); return await Other.Go(); }", false)]
+    [InlineData("async Task<int> Go() => await Help();", false)]
+    [InlineData("async Task<int> Go() => await Other.Twice();", false)]
+    public void A_handler_begins_ahead_of_its_step_only_if_it_awaits_nothing_but_actors(string method, bool isRelay)
+    {
+        var source = $$"""
+            interface I : IActor { Task<int> Go(); }
+            static class Helpers { public static Task<int> Twice(this I actor) => Task.Run(() => 2); }
+            class C : ReplicatedActor<int>, I
+            {
+                I Other => Context.Get<I>("other");
+                Task<int> Help() => Task.Run(() => 2);
+                public {{method}}
+            }
+            """;
+
+        var generated = string.Concat(Generate(source).SyntaxTrees);
+
+        Assert.Equal(isRelay, generated.Contains("ActorRelay(typeof(global::C), \"Go\")", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("State.N = n;", true)]
     [InlineData("State.N += n;", true)]
     [InlineData("(State.N, n) = (n, 0);", true)]

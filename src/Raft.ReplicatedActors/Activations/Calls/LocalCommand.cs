@@ -7,7 +7,7 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>
 /// A handler's command to an actor of its own group, which the leader takes without a client. Its entry follows that of its step
-/// in one log, so it need not wait for the step's commit. If it gets no decision, it is sent the usual way.
+/// in one log, so it can't take effect without the step. If it gets no decision, it is sent the usual way.
 /// </summary>
 /// <param name="bytes">The command.</param>
 /// <param name="trace">The span of the call.</param>

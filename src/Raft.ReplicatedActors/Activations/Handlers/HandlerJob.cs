@@ -234,7 +234,7 @@ internal abstract class HandlerJob(
 
         SharedRead?.OnBeginning(Handler.Method);
         if (!IsImport && (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this)))
-            return RunAsync(instance) is { IsCompleted: false } waiting ? OnWaiting(waiting) : null;
+            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
         var outer = RequestContext.Exchange(null);
         try
@@ -256,9 +256,6 @@ internal abstract class HandlerJob(
         Return(handled, instance);
         return null;
     }
-
-    /// <summary>The handler has come to its first wait.</summary>
-    protected virtual Task OnWaiting(Task waiting) => waiting;
 
     /// <summary>Whether the handler has used too much stack, which is likely to end this process.</summary>
     public bool IsTooDeep { get; set; }

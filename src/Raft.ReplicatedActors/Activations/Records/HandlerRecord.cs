@@ -137,9 +137,9 @@ internal sealed class HandlerRecord
     /// <param name="asked">The command.</param>
     /// <param name="step">Its step, if it has claimed one.</param>
     /// <param name="hasKey">Whether an idempotency key identifies it.</param>
-    /// <param name="isLocal">Whether its receiver is in the same group. The entry then goes with the next one.</param>
+    /// <param name="mayFollow">Whether it may begin before the commit of its step. The entry then goes with the next one.</param>
     /// <returns>The step, and the entry that must be in the log first.</returns>
-    public (RunStep Step, Saving Saving) Begin(RecordStep asked, RunStep? step, bool hasKey, bool isLocal)
+    public (RunStep Step, Saving Saving) Begin(RecordStep asked, RunStep? step, bool hasKey, bool mayFollow)
     {
         lock (_lock)
         {
@@ -159,7 +159,7 @@ internal sealed class HandlerRecord
             }
 
             HasSent = true;
-            return (step, isLocal && IsSafe ? _saving ??= new Saving(Parts, isCertain: true) : SaveSoon());
+            return (step, mayFollow && IsSafe ? _saving ??= new Saving(Parts, isCertain: true) : SaveSoon());
         }
     }
 

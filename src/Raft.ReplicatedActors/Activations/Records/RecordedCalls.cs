@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Records;
@@ -47,9 +48,11 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
 
         stop.ThrowIfCancellationRequested();
         var isLocal = key is null && job.Host.OwnerOf(asked.Slot) == job.Host.Group;
-        var (step, saving) = record.Begin(asked, claimed, key is not null, isLocal);
+        var mayFollow = isLocal && !HandlerOf(call).MayWorkOutside;
+        var (step, saving) = record.Begin(asked, claimed, key is not null, mayFollow);
         Address(call, step);
-        var (outcome, isDoubtful) = await SendAsync(call, key, isLocal && saving.IsCertain, saving, stop).ConfigureAwait(true);
+        if (!mayFollow || !saving.IsCertain) await CommitAsync(saving).ConfigureAwait(true);
+        var (outcome, isDoubtful) = await SendAsync(call, key, isLocal, saving, stop).ConfigureAwait(true);
         if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
         record.OnAnswered(step, call, outcome, isDoubtful);
         return outcome;
@@ -99,7 +102,9 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         return results.Read<T>(Outcomes.ResultOf(outcome), new Once());
     }
 
-    private string MethodOf(Call call) => job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
+    private MessageHandler HandlerOf(Call call) => job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!;
+
+    private string MethodOf(Call call) => HandlerOf(call).StoredName.Short;
 
     /// <summary>The bytes of a command with an idempotency key must be the same in each run.</summary>
     private void Address(Call call, RunStep step)
@@ -113,15 +118,19 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         if (step.Step.Former is { } former) call.Awaited.Add(former.Awaited);
     }
 
-    /// <summary>Only <see cref="LocalCommand"/> need not wait for the commit of its step.</summary>
+    private async Task CommitAsync(Saving saving)
+    {
+        await job.PauseUntilAsync(saving.Task).ConfigureAwait(true);
+        if (!await saving.Task.ConfigureAwait(true))
+            throw new OperationCanceledException($"The handler of {job.Call.Type} has ended.");
+    }
+
     private async Task<(Outcome, bool IsDoubtful)> SendAsync(
         Call call, IdempotencyKey? key, bool isLocal, Saving saving, CancellationToken stop)
     {
         if (isLocal && await attempts.TrySendAsync(call, Submit, stop).ConfigureAwait(true) is { } answer) return (answer, false);
         if (isLocal) job.Scheduler.Turns.Post(() => job.Sequencer.Records.Save(job, saving));
-        await job.PauseUntilAsync(saving.Task).ConfigureAwait(true);
-        if (!await saving.Task.ConfigureAwait(true))
-            throw new OperationCanceledException($"The handler of {job.Call.Type} has ended.");
+        if (isLocal) await CommitAsync(saving).ConfigureAwait(true);
         return await attempts.SendAsync(call, key, consistency: null, stop).ConfigureAwait(true);
 
         Task<ReadOnlyMemory<byte>> Submit(ActorCommand command) => job.Sequencer.Records.SendAsync(job, saving, command, stop);

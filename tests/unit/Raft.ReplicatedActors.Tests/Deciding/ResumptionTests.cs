@@ -150,6 +150,20 @@ public sealed class ResumptionTests : WorkerTests
     }
 
     [Fact]
+    public void A_callee_that_may_work_outside_begins_only_when_its_step_is_committed()
+    {
+        var book = new Work(Script((_, _) => Task.FromResult($"{++_runs}")));
+        Now(Get("bob").AskAsync(new Add(0)));
+        Node.HoldsCommits = true;
+
+        _ = WorkAsync("ann", (_, context) => context.Get<Worker>("bob").AskAsync(book));
+        var before = _runs;
+        Node.Commit();
+
+        Assert.Equal((0, 1), (before, _runs));
+    }
+
+    [Fact]
     public void It_is_finished_if_it_is_interrupted_while_its_callee_works_outside()
     {
         var slow = new Work(Script(async (_, _) =>
