@@ -44,6 +44,10 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         }
     }
 
+    /// <summary>Faults harm a state store on purpose. A node stops if it can't read its store, and that is checked.</summary>
+    private bool IsToBlame =>
+        node is not null && group.Workload is not IHostedWorkload && Capabilities.Of(_machine).Stored?.Tables.Store is null;
+
     /// <summary>Wraps a new state machine of the workload.</summary>
     public static ObservedStateMachine Create(NodeMachine machine)
     {
@@ -84,7 +88,8 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         }
         catch (Exception e)
         {
-            group.Observer.QueryThrew?.Invoke(query, e);
+            if (group.Observer.QueryThrew is { } tell) tell(query, e);
+            else if (IsToBlame) group.Observer.OnQueryThrew(node!, e);
             throw;
         }
     }
@@ -164,11 +169,9 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         }
     }
 
-    /// <summary>Faults harm a state store on purpose. A node stops if it can't read its store, and that is checked.</summary>
     private void OnUnwritable(Exception cause)
     {
-        if (node is not null && group.Workload is not IHostedWorkload && Capabilities.Of(_machine).Stored?.Tables.Store is null)
-            group.Observer.OnUnwritable(node, cause);
+        if (IsToBlame) group.Observer.OnUnwritable(node!, cause);
     }
 
     private ObservedCapture Headed(StoredState stored) => new(this, stored.CaptureHead(), isWhole: false);

@@ -382,15 +382,18 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     }
 
     /// <summary>A node only warns of this, and a run would pass without having tested a snapshot.</summary>
-    public void OnUnwritable(SimulatedNode node, Exception cause)
+    public void OnUnwritable(SimulatedNode node, Exception cause) =>
+        OnThrown(node, cause, "states are writable", "Raft §7", "a log stays short only if the state can be written");
+
+    public void OnQueryThrew(SimulatedNode node, Exception cause) =>
+        OnThrown(node, cause, "queries are answered", "Raft §8", "a query that throws fails on every node and in every retry");
+
+    private void OnThrown(SimulatedNode node, Exception cause, string check, string source, string rule)
     {
         if (Violation is not null || HasHistoryEnded || InjectedFaults.Explain(node, cause)) return;
         Cause = cause;
-        Found(new Violation(
-            "states are writable",
-            "Raft §7",
-            "a log stays short only if the state machine can write its state",
-            $"that of {node} threw {cause.GetType().Name}: {cause.Message.TrimEnd('.')}"));
+        var thrown = $"{cause.GetType().Name}: {cause.Message.TrimEnd('.')}";
+        Found(new Violation(check, source, rule, $"the state machine of {node} threw {thrown}"));
     }
 
     /// <summary>Raft promises nothing while a member lies, so no check observes what follows.</summary>

@@ -41,6 +41,10 @@ internal abstract class Player
     /// </summary>
     protected void Tell(Machine from, object message)
     {
+#pragma warning disable CS0618 // The actor runs in this thread, so the answer is current.
+        if (Actor is IInternalActorRef { IsTerminated: true })
+#pragma warning restore CS0618
+            Cluster.OnMistake($"The actor that plays {Machine} has stopped. To silence {Machine}, use Isolate.", cause: null);
         var (thread, thrown) = (Environment.CurrentManagedThreadId, new List<Exception>());
         void Watch(object? sender, FirstChanceExceptionEventArgs first)
         {

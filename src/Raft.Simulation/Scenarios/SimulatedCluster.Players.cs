@@ -57,7 +57,7 @@ public sealed partial class SimulatedCluster
     }
 
     /// <summary>Fails the verb that is under way.</summary>
-    internal void OnMistake(string what, Exception cause) => _mistake ??= new ScenarioException(what, cause);
+    internal void OnMistake(string what, Exception? cause) => _mistake ??= new ScenarioException(what, cause);
 
     /// <summary>A probe and a TestActorRef wrap their actors. This library does not reference the TestKit.</summary>
     private static bool RunsInAnotherThread(IActorRef actor) => actor is ActorRefWithCell { Underlying: var cell }

@@ -38,7 +38,9 @@ public sealed partial class SimulatedCluster
     {
         using var turn = TakeTurn();
         var victim = Node(node);
-        victim.Process?.DieAfter(messages, () => Crash(victim, UnfinishedWrite.Lost));
+        ArgumentOutOfRangeException.ThrowIfLessThan(messages, 1);
+        var process = victim.Process ?? throw Failed($"{victim} is expected to run", "it is down");
+        process.DieAfter(messages, () => Crash(victim, UnfinishedWrite.Lost));
     }
 
     /// <summary>Stops nodes gracefully: their clients get replies, then their processes end.</summary>

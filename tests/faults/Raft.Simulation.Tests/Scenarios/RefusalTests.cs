@@ -246,6 +246,34 @@ public sealed class RefusalTests : TestKit
         Assert.Equal("states are writable", new Simulator(options).Run(1).Violation?.Check);
     }
 
+    [Fact]
+    public void A_run_names_a_query_that_throws()
+    {
+        var options = new SimulationOptions { Nodes = 3, Duration = TimeSpan.FromSeconds(2), Workload = () => new Unanswering() };
+
+        Assert.Equal("queries are answered", new Simulator(options).Run(1).Violation?.Check);
+    }
+
+    [Fact]
+    public void A_node_that_is_down_cannot_crash_later()
+    {
+        using var cluster = new SimulatedCluster().Start("n1");
+
+        Fails<ScenarioException>("n2 is expected to run", () => cluster.CrashAfter("n2", 1));
+    }
+
+    [Fact]
+    public void A_message_for_a_probe_that_has_stopped_fails_its_verb()
+    {
+        using var cluster = new SimulatedCluster().Start();
+        var voter = ActorOfAsTestActorRef<Voter>();
+        cluster.Play("n2", voter);
+
+        voter.Tell(PoisonPill.Instance);
+
+        Fails<ScenarioException>("The actor that plays n2 has stopped", () => cluster.Elect("n1"));
+    }
+
     private static SimulatedCluster Led(string broken)
     {
         var cluster = new SimulatedCluster(options: new() { StateMachine = () => new Depot(broken) }).Start();
@@ -266,6 +294,13 @@ public sealed class RefusalTests : TestKit
         public override IStateMachine CreateStateMachine() => new Depot(nameof(Depot.TakeSnapshot));
 
         public override Request NextRequest(int client, Random random) => Request.Command(1);
+    }
+
+    private sealed class Unanswering : Workload
+    {
+        public override IStateMachine CreateStateMachine() => new Depot("Query");
+
+        public override Request NextRequest(int client, Random random) => Request.Query(0);
     }
 
     private sealed class Voter : ReceiveActor
