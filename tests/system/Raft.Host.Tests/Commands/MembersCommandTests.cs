@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Groups;
@@ -111,6 +112,31 @@ public sealed class MembersCommandTests
         var run = await CommandLine.RunAsync(node, "members", "add", "n4");
 
         Assert.Equal((0, isSeenAtOnce ? 1 : 2), (run.ExitCode, requests));
+    }
+
+    [Fact]
+    public async Task The_removal_of_the_leader_is_done_when_another_node_leads()
+    {
+        var leaving = Leader("n2", "n3") with { IsRemoved = true };
+        var next = Leader("n2", "n3") with { NodeId = new NodeId("n2"), LeaderId = new NodeId("n2") };
+        await using var node = await StartAsync(leaving, leaving, next);
+
+        var run = await CommandLine.DoAsync(node, "members", "remove", "n1", "--json");
+
+        Assert.Equal("n2", JsonDocument.Parse(run.Output).RootElement.GetProperty("leaderId").GetString());
+    }
+
+    [Fact]
+    public async Task A_token_that_may_not_list_the_groups_is_named_as_the_reason()
+    {
+        await using var node = await TestNode.StartAsync();
+        await using var service = await TestService.StartAsync(node, app => app.MapGet(
+            "/raft/api/groups", () => Results.Problem("The token is limited.", statusCode: StatusCodes.Status403Forbidden)));
+
+        var said = await CommandLine.ExpectAsync(
+            ExitCode.Failed, ["members", "list", "--group", "other", "--node", $"{service.Http.BaseAddress}raft"]);
+
+        Assert.Contains("The token is limited.", said, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class ChangingGroup(RaftGroup group) : IInspectedGroup
     /// <summary>Answers a change, or throws. The default answers with the last of <see cref="Seen"/>.</summary>
     public Func<MembersChange, NodeStatus>? OnChange { get; init; }
 
-    /// <summary>What successive looks at the cluster see; the last one stays. Each is the status of n1, which leads.</summary>
+    /// <summary>What successive looks at the cluster see; the last one stays. Each is the status of its leader.</summary>
     public IReadOnlyList<NodeStatus> Seen { get; init; } = [];
 
     /// <summary>The nodes without a cluster that respond.</summary>
@@ -62,8 +62,11 @@ internal sealed class ChangingGroup(RaftGroup group) : IInspectedGroup
         var leader = Seen[Math.Min(_looks++, Seen.Count - 1)];
         return Task.FromResult<IReadOnlyList<NodeView>>(
         [
-            .. leader.Members.Select(
-                m => new NodeView(m, leader with { NodeId = m.NodeId, Role = RoleOf(m.NodeId) }, Down: null)),
+            .. leader.Members.Select(m => new NodeView(
+                m, leader with { NodeId = m.NodeId, Role = RoleOf(m.NodeId, leader) }, Down: null)),
+            .. leader is { IsRemoved: true, Role: RaftRole.Leader }
+                ? [new NodeView(new MemberStatus(leader.NodeId, "10.0.0.1:4053"), leader, Down: null)]
+                : Array.Empty<NodeView>(),
             .. Outside.Select(n => new NodeView(
                 new MemberStatus(n, "10.0.0.9:4053"), Status: null, new NodeDown(n, "it has no cluster yet", IsHalted: false))),
             .. Gone.Select(n => new NodeView(new MemberStatus(n, "10.0.0.8:4053"), Status: null, Down: null)),
@@ -96,5 +99,5 @@ internal sealed class ChangingGroup(RaftGroup group) : IInspectedGroup
         TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default) =>
         group.TakeSnapshotAsync(timeout, node, cancellationToken);
 
-    private static RaftRole RoleOf(NodeId node) => node == new NodeId("n1") ? RaftRole.Leader : RaftRole.Follower;
+    private static RaftRole RoleOf(NodeId node, NodeStatus seen) => node == seen.LeaderId ? RaftRole.Leader : RaftRole.Follower;
 }
