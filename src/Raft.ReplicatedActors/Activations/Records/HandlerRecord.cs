@@ -283,7 +283,7 @@ internal sealed class HandlerRecord
     private void Write(RunStep step)
     {
         _unsaved.Steps.Add(step.Step);
-        _bytes += StepOverhead + step.Step.Actor.Length + step.Step.Text.Length;
+        _bytes += StepOverhead + step.Step.CalculateSize();
     }
 
     /// <returns>The size of the answer.</returns>
