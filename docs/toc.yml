@@ -219,6 +219,8 @@
       href: design/shapes.md
     - name: Indexes, projections and stored collections
       href: design/search.md
+    - name: Memory
+      href: design/memory.md
     - name: Automatic backups
       href: design/archive.md
     - name: Slots

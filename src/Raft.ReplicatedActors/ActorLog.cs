@@ -139,5 +139,5 @@ internal static partial class ActorLog
 
     /// <summary>Returns the log of replicated actors.</summary>
     public static ILogger Of(IServiceProvider services) =>
-        services.GetRequiredService<ILoggerFactory>().CreateLogger("Raft.ReplicatedActors");
+        new PrintableLogger(services.GetRequiredService<ILoggerFactory>().CreateLogger("Raft.ReplicatedActors"));
 }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
+using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
@@ -39,6 +40,7 @@ internal sealed class AuditTrail(AccessClient access, ILoggerFactory logs)
             outcome = null;
         }
 
+        line = Readable.Printable(line);
         var (level, text) = outcome == WriteOutcome.Done
             ? (LogLevel.Information, line)
             : (LogLevel.Warning, $"{line} (raft audit may lack this: no leader confirmed the record)");

@@ -28,7 +28,7 @@ internal sealed class ActorEventStream<TEvent>(ActorSubscription<TEvent> subscri
         var answer = streams.Answer(async () =>
         {
             var start = await Resumed(httpContext.Request).GetStartAsync(httpContext.RequestAborted).ConfigureAwait(false);
-            return ItemsAsync(start, json, stopping, CancellationToken.None);
+            return ItemsAsync(start, json, stopping, CancellationToken.None).Select(item => new EventFrame(item));
         });
         await KnownProblems.AnswerAsync(httpContext, answer.ExecuteAsync).ConfigureAwait(false);
     }

@@ -18,6 +18,8 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="streams">The event streams.</param>
 internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> store, EventStreams streams)
 {
+    private static readonly ConditionalWeakTable<ChangeLog, ChangeFrames> Frames = [];
+
     public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/changes", Follow)
         .Produces<string>(StatusCodes.Status200OK, "text/event-stream")
         .Documented(ChangeDocument.Changes);
@@ -25,7 +27,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     private IResult Follow(HttpRequest request, CancellationToken cancellationToken) =>
         streams.Answer(() => OpenAsync(request, cancellationToken));
 
-    private async Task<IAsyncEnumerable<SseItem<string>>> OpenAsync(HttpRequest request, CancellationToken cancellationToken)
+    private async Task<IAsyncEnumerable<EventFrame>> OpenAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var (key, prefix) = (QueryParameters.Text(request, "key"), QueryParameters.Text(request, "prefix"));
         if (key.Length > 0 && prefix.Length > 0)
@@ -38,7 +40,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
         if (after is { } given) await RequireReachedAsync(given, changes, cancellationToken).ConfigureAwait(false);
         after ??= await NowAsync(cancellationToken).ConfigureAwait(false);
         var watch = key.Length > 0 ? changes.WatchTopic(key, after) : changes.WatchPrefix(prefix, after);
-        return EventsAsync(watch, CancellationToken.None);
+        return EventsAsync(watch, Frames.GetOrCreateValue(changes), CancellationToken.None);
     }
 
     /// <summary>Returns the changes of this process, or throws why no new ones arrive.</summary>
@@ -99,15 +101,15 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
             throw ChangesGoneException.OfAnotherHistory(after, changes.Start.After.Index);
     }
 
-    private async IAsyncEnumerable<SseItem<string>> EventsAsync(
-        ChangeWatch watch, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    private async IAsyncEnumerable<EventFrame> EventsAsync(
+        ChangeWatch watch, ChangeFrames frames, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, streams.Stopping);
         await using var changes = watch.GetAsyncEnumerator(ended.Token);
         var next = Task.FromResult(true);
         try
         {
-            yield return Progress(watch);
+            yield return new(Progress(watch));
             while (true)
             {
                 next = changes.MoveNextAsync().AsTask();
@@ -115,12 +117,14 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
                 {
                     // A process without a leader would stay silent for ever. The client goes on at another one.
                     if (!await ReceivesChangesAsync(ended.Token).ConfigureAwait(false)) yield break;
-                    yield return Progress(watch);
+                    yield return new(Progress(watch));
                 }
 
-                if (next.Exception?.InnerException is ChangesGoneException gone) yield return Gone(gone);
+                if (next.Exception?.InnerException is ChangesGoneException gone) yield return new(Gone(gone));
                 if (!next.IsCompletedSuccessfully || !await next.ConfigureAwait(false)) yield break;
-                yield return Describe(changes.Current);
+                var shared = frames.Of(changes.Current);
+                yield return shared.Value;
+                GC.KeepAlive(shared);
             }
         }
         finally
@@ -149,12 +153,6 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
             return false;
         }
     }
-
-    private static SseItem<string> Describe(Change change) =>
-        new(RaftJson.Text(new ChangeAnswer(change.Topic, change.Value, change.Position.Index.Value)), "change")
-        {
-            EventId = ChangeIds.Of(change.End),
-        };
 
     private static SseItem<string> Progress(ChangeWatch watch)
     {

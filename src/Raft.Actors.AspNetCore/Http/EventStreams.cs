@@ -1,5 +1,6 @@
 using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 using Raft.ReplicatedActors;
@@ -36,11 +37,12 @@ internal sealed class EventStreams(CancellationToken stopping)
     public string? Setting { get; init; }
 
     /// <summary>Creates the response. A HEAD request gets only its headers.</summary>
-    public IResult Answer(Func<IAsyncEnumerable<SseItem<string>>> events) => Answer(() => Task.FromResult(events()));
+    public IResult Answer(Func<IAsyncEnumerable<SseItem<string>>> events) =>
+        Answer(() => Task.FromResult(events().Select(item => new EventFrame(item))));
 
     /// <summary>Creates the response of a stream that may be refused.</summary>
     /// <param name="open">Returns the events, or throws one of the <see cref="KnownProblems"/>.</param>
-    public IResult Answer(Func<Task<IAsyncEnumerable<SseItem<string>>>> open) => new Response(this, open);
+    public IResult Answer(Func<Task<IAsyncEnumerable<EventFrame>>> open) => new Response(this, open);
 
     /// <summary>Runs a read that may wait for long. It counts as a stream, and ends when the API stops.</summary>
     /// <exception cref="RequestProblemException">The limit is reached, or the API stops.</exception>
@@ -77,7 +79,7 @@ internal sealed class EventStreams(CancellationToken stopping)
     private static bool IsTemporary(ProblemDetails problem) =>
         problem.Status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable;
 
-    private async Task AnswerAsync(HttpContext context, Func<Task<IAsyncEnumerable<SseItem<string>>>> open)
+    private async Task AnswerAsync(HttpContext context, Func<Task<IAsyncEnumerable<EventFrame>>> open)
     {
         try
         {
@@ -94,7 +96,7 @@ internal sealed class EventStreams(CancellationToken stopping)
         }
     }
 
-    private async Task ServeAsync(HttpContext context, Func<Task<IAsyncEnumerable<SseItem<string>>>> open)
+    private async Task ServeAsync(HttpContext context, Func<Task<IAsyncEnumerable<EventFrame>>> open)
     {
         if (HttpMethods.IsHead(context.Request.Method))
         {
@@ -114,11 +116,14 @@ internal sealed class EventStreams(CancellationToken stopping)
         }
     }
 
-    private async Task WriteAsync(HttpContext context, IAsyncEnumerable<SseItem<string>> events)
+    private async Task WriteAsync(HttpContext context, IAsyncEnumerable<EventFrame> events)
     {
-        // A proxy that buffers the response would delay the events.
-        context.Response.Headers["X-Accel-Buffering"] = "no";
-        var writing = TypedResults.ServerSentEvents(events).ExecuteAsync(context);
+        // A proxy or a middleware that buffers or compresses the response would delay the events.
+        var headers = context.Response.Headers;
+        (headers.ContentType, headers.CacheControl, headers.Pragma) = (MediaType, "no-cache,no-store", "no-cache");
+        (headers.ContentEncoding, headers["X-Accel-Buffering"]) = ("identity", "no");
+        context.Features.GetRequiredFeature<IHttpResponseBodyFeature>().DisableBuffering();
+        var writing = CopyAsync(events, context);
         await writing.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // A write to a client that has stopped reading would wait for the server's whole shutdown timeout.
@@ -127,13 +132,30 @@ internal sealed class EventStreams(CancellationToken stopping)
         await writing.ConfigureAwait(false);
     }
 
+    /// <summary>A stream that finds no memory ends. Its client goes on from its last event.</summary>
+    private static async Task CopyAsync(IAsyncEnumerable<EventFrame> events, HttpContext context)
+    {
+        await foreach (var frame in events.WithCancellation(context.RequestAborted).ConfigureAwait(false))
+        {
+            if (!frame.TryBegin()) return;
+            try
+            {
+                await context.Response.BodyWriter.WriteInPartsAsync(frame.Bytes, context.RequestAborted).ConfigureAwait(false);
+            }
+            finally
+            {
+                frame.End();
+            }
+        }
+    }
+
     private RequestProblemException TooMany() => new(
         StatusCodes.Status503ServiceUnavailable,
         "Too many clients",
         $"This server already serves the limit of {Limit} {Kind}. Close some, "
         + (Setting is null ? "or use another node." : $"use another node, or raise {Setting}."));
 
-    private sealed class Response(EventStreams streams, Func<Task<IAsyncEnumerable<SseItem<string>>>> open) : IResult
+    private sealed class Response(EventStreams streams, Func<Task<IAsyncEnumerable<EventFrame>>> open) : IResult
     {
         public Task ExecuteAsync(HttpContext httpContext) => streams.AnswerAsync(httpContext, open);
     }

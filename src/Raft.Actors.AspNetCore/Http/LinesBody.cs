@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -11,6 +12,8 @@ namespace Raft.Actors.AspNetCore.Http;
 internal sealed class LinesBody
 {
     public const string MediaType = "application/x-ndjson";
+
+    private static int MaxBytes => (int)Math.Min(ApiLimits.MaxImportBytes, HeapBudget.OfProcess.MaxValueBytes * 3 / 2);
 
     /// <summary>Returns whether the route of a request takes lines.</summary>
     public static bool IsExpected(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<LinesBody>() is not null;
@@ -27,7 +30,7 @@ internal sealed class LinesBody
         // Kestrel's default is less than one state may have.
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } server)
             server.MaxRequestBodySize = ApiLimits.MaxImportBytes;
-        return RequestBody.ReadAsync(request, ApiLimits.MaxImportBytes, TooLarge, cancellationToken);
+        return RequestBody.ReadAsync(request, MaxBytes, TooLarge, cancellationToken);
     }
 
     /// <summary>Returns the lines, also the empty ones, so that errors have the numbers of the caller's file.</summary>
@@ -49,5 +52,6 @@ internal sealed class LinesBody
 
     private static RequestProblemException TooLarge() => RequestProblemException.TooLarge(
         "Body too large",
-        $"The body exceeds the limit of {ApiLimits.MaxImportBytes} bytes or {ApiLimits.MaxImportLines} lines. Send it in parts.");
+        $"The body exceeds the limit of {MaxBytes} bytes or {ApiLimits.MaxImportLines} lines. Send it in parts"
+        + (MaxBytes < ApiLimits.MaxImportBytes ? ", or give the process more memory, which raises the limit." : "."));
 }

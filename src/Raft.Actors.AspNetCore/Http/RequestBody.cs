@@ -4,6 +4,8 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -74,7 +76,8 @@ internal static class RequestBody
         HttpRequest request, int limit, Func<RequestProblemException> tooLarge, CancellationToken cancellationToken)
     {
         if (request.ContentLength > limit) throw tooLarge();
-        var reader = request.BodyReader;
+        if (request.ContentLength is { } length) Admit(request, length);
+        var (reader, isAdmitted) = (request.BodyReader, request.ContentLength is not null);
         while (true)
         {
             var part = await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -91,8 +94,22 @@ internal static class RequestBody
                 return body;
             }
 
+            var isLarge = part.Buffer.Length > LargeWrites.PartBytes;
             reader.AdvanceTo(part.Buffer.Start, part.Buffer.End);
+            if (isLarge && !isAdmitted) Admit(request, limit);
+            isAdmitted |= isLarge;
         }
+    }
+
+    /// <summary>Holds memory for a large body until the response is sent.</summary>
+    /// <exception cref="OverloadedException">The process has too little.</exception>
+    private static void Admit(HttpRequest request, long bytes)
+    {
+        // The server's buffer, the body, and what is made of it.
+        const int Copies = 4;
+        if (bytes <= LargeWrites.PartBytes) return;
+        request.HttpContext.Response.RegisterForDispose(HeapBudget.OfProcess.TryHold(HeapHolder.Bodies, Copies * bytes)
+            ?? throw new OverloadedException("This process has no memory for a further large request. Try again later."));
     }
 
     private static RequestProblemException JsonTooLarge() => RequestProblemException.TooLarge(

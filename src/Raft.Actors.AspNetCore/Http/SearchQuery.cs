@@ -15,6 +15,7 @@ internal static class SearchQuery
         {
             Index = QueryParameters.Text(request, "index"),
             Is = ValuesOf(request),
+            In = request.Query.TryGetValue("in", out var choices) ? [.. choices] : null,
             Above = Bound("above"),
             AtLeast = Bound("atLeast"),
             Below = Bound("below"),

@@ -103,6 +103,11 @@ internal static class StateDocument
             "`isNull=true` takes the place of an `is` whose value is null.",
             new OpenApiSchema { Type = JsonSchemaType.Boolean },
             true),
+        ApiDocument.Query(
+            "in",
+            "One of several values to find, for the member after those of `is`. Repeat it for each.",
+            new OpenApiSchema { Type = JsonSchemaType.Array, Items = ApiDocument.Text() },
+            new JsonArray("ann", "bob")),
         Text("above", "A lower bound that is left out.", "a"),
         Text("atLeast", "A lower bound that is included.", "a"),
         Text("below", "An upper bound that is left out.", "m"),

@@ -138,7 +138,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         if (journal is not null) telemetry.ObserveJournal(() => journal.Damage, () => journal.WhyReadOnly);
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
-        var shared = system.GetOrAdd(_ => new SharedByNodes());
+        var shared = system.GetOrAdd(_ => new SharedByNodes(HeapBudget.OfProcess));
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
         var newest = new StrongBox<IStateMachine>();

@@ -15,6 +15,9 @@ internal static class ServerLimits
     /// <summary>The maximum number of connections of a node. The server closes further ones immediately.</summary>
     public const int MaxConnections = 10_000;
 
+    /// <summary>How many bytes of a connection are read before a route asks for them.</summary>
+    public const int ReadAheadBytes = 16 * 1024;
+
     /// <summary>The part of <see cref="MaxConnections"/> that plain HTTP may have on the ports with HTTPS.</summary>
     public const int MaxPlainConnections = 2_000;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Raft.Actors.Configuration;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Inspecting;
 using Raft.Host.Commands.Operating;
@@ -9,7 +10,6 @@ using Raft.Host.Commands.Securing;
 using Raft.Host.Commands.Testing;
 using Raft.Host.Commands.Using;
 using Raft.Host.Hosting;
-using Raft.Host.Rendering;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -112,7 +112,7 @@ internal static class RaftCommandLine
         var parsed = root.Parse(args is ["help", ..] ? [.. args.Skip(1), "--help"] : args, Literally);
         var errors = UsageErrors.Of(parsed);
         if (errors.Count == 0) return await InvokeAsync(parsed, configuration, cancellationToken).ConfigureAwait(false);
-        foreach (var line in errors) await configuration.Error.WriteLineAsync(Terminal.Printable(line)).ConfigureAwait(false);
+        foreach (var line in errors) await configuration.Error.WriteLineAsync(Readable.Printable(line)).ConfigureAwait(false);
         return ExitCode.BadUsage;
     }
 

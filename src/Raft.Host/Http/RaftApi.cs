@@ -131,7 +131,9 @@ internal static class RaftApi
         });
 
         // A socket's events already arrive on the thread pool. Kestrel would wake one more thread for the route, one to send.
-        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
+        // And it would read a megabyte of each connection before a route has admitted the request.
+        builder.WebHost.UseSockets(sockets =>
+            (sockets.UnsafePreferInlineScheduling, sockets.MaxReadBufferSize) = (true, ServerLimits.ReadAheadBytes));
         builder.Services.AddSingleton(ProgramLog.Factory);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeout);
         builder.Services.AddSingleton<IHostLifetime, CallersLifetime>();

@@ -4,6 +4,7 @@ using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Doctor;
+using Raft.Actors.Formatting;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
@@ -57,8 +58,8 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     {
         var read = await _store.GetAsync(key).ConfigureAwait(false);
         output.WriteLine(read.Value is { } value
-            ? $"{Terminal.Printable(Encoding.UTF8.GetString(value.Span))}    (revision {read.Revision})"
-            : $"The key '{Terminal.Printable(key)}' does not exist.");
+            ? $"{Readable.Printable(Encoding.UTF8.GetString(value.Span))}    (revision {read.Revision})"
+            : $"The key '{Readable.Printable(key)}' does not exist.");
     });
 
     /// <summary>Like <c>raft transfer</c>.</summary>
@@ -113,7 +114,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
         catch (Exception e) when (
             e is RequestProblemException or RaftGroupException or RaftClientException or FormatException or ArgumentException)
         {
-            return $"raft: {Terminal.Printable(e.Message)}{output.NewLine}";
+            return $"raft: {Readable.Printable(e.Message)}{output.NewLine}";
         }
     }
 }

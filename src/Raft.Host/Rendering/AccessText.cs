@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
@@ -18,7 +19,7 @@ internal static class AccessText
 
     /// <summary>A prefix may have spaces and commas.</summary>
     public static string Quoted(IEnumerable<string> prefixes) =>
-        Terminal.Printable(string.Join(", ", prefixes.Select(prefix => $"'{prefix}'")));
+        Readable.Printable(string.Join(", ", prefixes.Select(prefix => $"'{prefix}'")));
 
     /// <summary>Writes the newest record last, as a log does.</summary>
     public static void Write(TextWriter output, AuditAnswer answer) => Terminal.WriteTable(

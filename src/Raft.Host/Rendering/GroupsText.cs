@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
@@ -21,7 +22,7 @@ internal static class GroupsText
         foreach (var group in groups.Groups)
         {
             foreach (var why in group.Alarms.Concat(group.Problems))
-                Terminal.WriteLine(output, Terminal.Printable($"{group.Name}: {why}"), Tone.Bad);
+                Terminal.WriteLine(output, Readable.Printable($"{group.Name}: {why}"), Tone.Bad);
         }
     }
 

@@ -19,11 +19,11 @@ internal static class KeyValueText
         page.Keys.Select(k => new TableRow(Tone.Plain, k.Key, k.Revision, k.Bytes)));
 
     /// <summary>Writes a change after its id, as in <c>12 put colour red</c> or <c>15.1 delete colour</c>.</summary>
-    public static void Write(TextWriter output, string id, ChangeAnswer change) => output.WriteLine(Terminal.Printable(
+    public static void Write(TextWriter output, string id, ChangeAnswer change) => output.WriteLine(Readable.Printable(
         change.Value is { } value ? $"{id} put {change.Key} {Text(value)}" : $"{id} delete {change.Key}"));
 
     /// <summary>Writes the result of a deletion by prefix.</summary>
-    public static void Write(TextWriter output, DeletedAnswer done) => output.WriteLine(Terminal.Printable(
+    public static void Write(TextWriter output, DeletedAnswer done) => output.WriteLine(Readable.Printable(
         $"Deleted {Keys(done.Deleted)} with the prefix {done.Prefix}: index {done.Index}{(done.More ? "; more are left" : "")}"));
 
     /// <summary>Writes the branch that a transaction took, and the keys that it has read.</summary>
@@ -59,7 +59,7 @@ internal static class KeyValueText
         for (var i = 0; i < text.Length; i++)
         {
             if (!char.IsControl(text[i]) || text.AsSpan(i) is ['\t' or '\n', ..] or ['\r', '\n', ..]) shown.Append(text[i]);
-            else shown.Append(Terminal.Printable(text[i].ToString()));
+            else shown.Append(Readable.Printable(text[i].ToString()));
         }
 
         return (text.EndsWith('\n') ? shown : shown.Append('\n')).ToString();

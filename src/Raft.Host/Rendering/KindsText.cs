@@ -50,11 +50,11 @@ internal static class KindsText
     public static void Write(TextWriter output, ReplicatedActorAnswer actor)
     {
         var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : actor.InboxMessages > 0 ? "no state, " : "deleted, ";
-        output.WriteLine(Terminal.Printable(
+        output.WriteLine(Readable.Printable(
             $"{actor.Kind} {actor.Name}: {state}group {actor.Group} at index {actor.Index}, version {actor.Version}"));
         if (actor.State is { } json)
         {
-            foreach (var line in JsonSerializer.Serialize(json, Indented).Split('\n')) output.WriteLine(Terminal.Printable(line));
+            foreach (var line in JsonSerializer.Serialize(json, Indented).Split('\n')) output.WriteLine(Readable.Printable(line));
         }
         else if (actor.StateBytes is { } bytes)
         {
@@ -66,7 +66,7 @@ internal static class KindsText
             var due = reminder.DueInSeconds is { } seconds ? $" in {Ago(seconds)}" : "";
             var date = reminder.DueAt is { } at ? $", at {at:u}" : "";
             var period = reminder.PeriodSeconds is { } every ? $", every {Ago(every)}" : "";
-            output.WriteLine(Terminal.Printable($"reminder {reminder.Name}{due}{date}{period}"));
+            output.WriteLine(Readable.Printable($"reminder {reminder.Name}{due}{date}{period}"));
         }
 
         if (actor.InboxMessages > 0)
@@ -88,8 +88,8 @@ internal static class KindsText
     {
         if (answer.SilentGroups is { } silent)
             Terminal.WriteLine(
-                output, Terminal.Printable($"Not counted, because no replica responds: {string.Join(", ", silent)}"), Tone.Bad);
-        foreach (var sentence in answer.Misread ?? []) Terminal.WriteLine(output, Terminal.Printable(sentence), Tone.Bad);
+                output, Readable.Printable($"Not counted, because no replica responds: {string.Join(", ", silent)}"), Tone.Bad);
+        foreach (var sentence in answer.Misread ?? []) Terminal.WriteLine(output, Readable.Printable(sentence), Tone.Bad);
         if (answer.Kinds.All(kind => kind.FailedMessages is null)) return;
         output.WriteLine();
         Terminal.WriteTable(

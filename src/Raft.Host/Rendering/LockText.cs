@@ -18,7 +18,7 @@ internal static class LockText
         output.WriteLine(
             $"Lease {lease.Id} has {Time(lease.RemainingMs)} of {Time(lease.TtlMs)} left, and {KeyValueText.Keys(lease.KeyCount)}"
             + (page.Keys.Count == 0 ? "." : ":"));
-        foreach (var key in page.Keys) output.WriteLine(Terminal.Printable(key));
+        foreach (var key in page.Keys) output.WriteLine(Readable.Printable(key));
     }
 
     public static void Write(TextWriter output, LockPageAnswer page) => Terminal.WriteTable(
@@ -39,7 +39,7 @@ internal static class LockText
     }
 
     /// <summary>Returns a line such as <c>report is held by web-1: fencing token 27, lease 26</c>.</summary>
-    public static string Holder(string name, ContenderAnswer? holder) => Terminal.Printable(holder is null
+    public static string Holder(string name, ContenderAnswer? holder) => Readable.Printable(holder is null
         ? $"{name} is free"
         : $"{name} is held{(holder.Value.Length == 0 ? "" : $" by {KeyValueText.Text(holder.Value)}")}: "
             + $"fencing token {holder.FencingToken}, lease {holder.Lease}");

@@ -16,7 +16,7 @@ internal static class MembersText
     {
         Terminal.WriteTable(output, Headings, members.Nodes.Select(n => Row(n, members.LeaderId)));
         foreach (var absent in members.Nodes.Where(n => n.Problem is not null && n.Membership != MembershipName.Waiting))
-            Terminal.WriteLine(output, Terminal.Printable($"{absent.NodeId} is unavailable: {absent.Problem}"), Tone.Bad);
+            Terminal.WriteLine(output, Readable.Printable($"{absent.NodeId} is unavailable: {absent.Problem}"), Tone.Bad);
         if (members.LeaderId is null) Terminal.WriteLine(
             output, "There is no leader. Run raft doctor to find out why.", Tone.Bad);
         foreach (var node in members.Nodes)

@@ -25,11 +25,11 @@ internal static class MessagesText
 
     private static void Write(TextWriter output, FailedMessageAnswer message)
     {
-        void Line(string label, string text) => output.WriteLine($"  {label,-9}{Terminal.Printable(text)}");
+        void Line(string label, string text) => output.WriteLine($"  {label,-9}{Readable.Printable(text)}");
         var from = message.Reminder is { } reminder ? $"reminder {reminder}" : message.Sender ?? "a caller";
         Terminal.WriteLine(
             output,
-            Terminal.Printable($"{message.Kind} {message.Name}: {message.Message} from {from}"),
+            Readable.Printable($"{message.Kind} {message.Name}: {message.Message} from {from}"),
             message.Status is "parked" or "refused" ? Tone.Warning : Tone.Plain);
         Line("id", $"{message.Id}");
         Line("status", StatusOf(message));

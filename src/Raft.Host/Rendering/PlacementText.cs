@@ -17,18 +17,18 @@ internal static class PlacementText
     {
         Terminal.WriteTable(output, ProcessHeadings, placement.Processes.Select(RowOf));
         foreach (var full in placement.Processes.Where(process => process.WhyFull is not null))
-            Terminal.WriteLine(output, Terminal.Printable($"{full.NodeId} gets no more replicas: {full.WhyFull}."), Tone.Warning);
+            Terminal.WriteLine(output, Readable.Printable($"{full.NodeId} gets no more replicas: {full.WhyFull}."), Tone.Warning);
         output.WriteLine();
         Terminal.WriteTable(output, GroupHeadings, placement.Groups.Select(RowOf));
         foreach (var problem in placement.Groups.SelectMany(group => group.Problems.Select(why => $"{group.Name}: {why}")))
-            Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Bad);
+            Terminal.WriteLine(output, Readable.Printable(problem), Tone.Bad);
         output.WriteLine();
         if (placement.Moves.Count > 0)
             Terminal.WriteTable(output, ["MOVING", "FROM", "TO", "#COPIED", "REASON"], placement.Moves.Select(RowOf));
         if (placement.Planner is null)
             Terminal.WriteLine(output, "The system group has no leader, so nothing moves. The other groups serve.", Tone.Bad);
         else
-            output.WriteLine(Terminal.Printable($"{placement.Planner} plans. {Count(placement.Moves.Count, "move")} under way."));
+            output.WriteLine(Readable.Printable($"{placement.Planner} plans. {Count(placement.Moves.Count, "move")} under way."));
     }
 
     /// <summary>Writes the moves that the planner would make.</summary>
@@ -37,7 +37,7 @@ internal static class PlacementText
         if (plan.Moves.Count > 0)
             Terminal.WriteTable(output, ["GROUP", "FROM", "TO", "REASON"], plan.Moves.Select(
                 move => new TableRow(Tone.Plain, move.Group, move.From, move.To, move.Reason)));
-        foreach (var problem in plan.Problems) Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Warning);
+        foreach (var problem in plan.Problems) Terminal.WriteLine(output, Readable.Printable(problem), Tone.Warning);
         output.WriteLine($"{Count(plan.Moves.Count, "move")} planned. Nothing was changed.");
     }
 
@@ -76,7 +76,7 @@ internal static class PlacementText
             _ => $"; {move.Group} moves to {move.To}",
         });
         var planner = placement.Planner is null ? "; the system group has no leader" : "";
-        return Terminal.Printable($"{process.NodeId} {left}{string.Concat(moves)}{planner}.");
+        return Readable.Printable($"{process.NodeId} {left}{string.Concat(moves)}{planner}.");
     }
 
     private static TableRow RowOf(PlacedProcessAnswer process) => new(

@@ -33,7 +33,7 @@ internal static class RecoverText
     {
         output.WriteLine($"{node} has these groups:");
         foreach (var (name, status, problem) in groups)
-            output.WriteLine(Terminal.Printable(status is null
+            output.WriteLine(Readable.Printable(status is null
                 ? $"  {name} can't continue from here, and its state would be lost: {problem}."
                 : $"  {name}: cluster {status.ClusterId}, voters {Names(status.Members.Select(m => m.NodeId))}; its log "
                     + $"ends with entry {Readable.Number(status.LastLogIndex.Value)} of term {status.LastLogTerm}."

@@ -25,7 +25,7 @@ internal static partial class StatesText
         var hasValues = page.Actors.Any(actor => ValueOf(actor) is not null);
         Terminal.WriteTable(
             output,
-            hasValues ? ["NAME", Terminal.Printable(index.ToUpperInvariant()), "STATE"] : ["NAME", "STATE"],
+            hasValues ? ["NAME", Readable.Printable(index.ToUpperInvariant()), "STATE"] : ["NAME", "STATE"],
             from actor in page.Actors
             let state = actor.State is { } json ? SummaryOf(json) : actor.StateBytes is null ? "null" : "not JSON"
             select hasValues ? new TableRow(Tone.Plain, actor.Name, ValueOf(actor), state) : new(Tone.Plain, actor.Name, state));
@@ -34,7 +34,7 @@ internal static partial class StatesText
     /// <summary>Writes the result of comparing indexes with states.</summary>
     public static void Write(TextWriter output, IndexCheckAnswer check)
     {
-        foreach (var problem in check.Problems) Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Bad);
+        foreach (var problem in check.Problems) Terminal.WriteLine(output, Readable.Printable(problem), Tone.Bad);
         var compared = $"Compared {Readable.Count(check.Actors, "actor")}{(check.Complete ? "" : ", but not all")}.";
         output.WriteLine(check.Problems.Count == 0 ? $"{compared} No index differs from the states." : compared);
     }

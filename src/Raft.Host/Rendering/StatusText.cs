@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
@@ -31,9 +32,9 @@ internal static class StatusText
         output.WriteLine();
         Terminal.WriteTable(output, Headings, cluster.Nodes.Select(n => Row(n, node.LeaderId)));
         foreach (var absent in cluster.Nodes.Where(n => n.Problem is not null))
-            Terminal.WriteLine(output, Terminal.Printable($"{absent.NodeId} is unavailable: {absent.Problem}"), Tone.Bad);
+            Terminal.WriteLine(output, Readable.Printable($"{absent.NodeId} is unavailable: {absent.Problem}"), Tone.Bad);
         foreach (var failing in cluster.Nodes.Where(n => n.Status?.LeaderWorkAlarm is not null))
-            Terminal.WriteLine(output, Terminal.Printable($"On {failing.NodeId}: {failing.Status!.LeaderWorkAlarm}"), Tone.Bad);
+            Terminal.WriteLine(output, Readable.Printable($"On {failing.NodeId}: {failing.Status!.LeaderWorkAlarm}"), Tone.Bad);
     }
 
     private static IEnumerable<string> Remarks(StatusAnswer node)

@@ -1,3 +1,4 @@
+using Raft.Actors.Formatting;
 using Spectre.Console;
 
 namespace Raft.Host.Rendering;
@@ -81,8 +82,8 @@ internal static class Terminal
     /// <summary>Writes a text after a label. What exceeds the width continues below the start of the text.</summary>
     public static void WriteHanging(TextWriter output, string label, string text, int width, Tone tone = Tone.Plain)
     {
-        var words = Printable(text).Split(' ');
-        var line = Printable(label) + words[0];
+        var words = Readable.Printable(text).Split(' ');
+        var line = Readable.Printable(label) + words[0];
         foreach (var word in words.Skip(1))
         {
             var fits = line.Length + 1 + word.Length <= width;
@@ -103,12 +104,7 @@ internal static class Terminal
         _ => Style.Plain,
     };
 
-    /// <summary>Escapes control characters, so that a key can't control the terminal.</summary>
-    public static string Printable(string text) => text.Any(char.IsControl)
-        ? string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString()))
-        : text;
-
-    private static string TextOf(object? cell) => Printable(FormattableString.Invariant($"{cell}"));
+    private static string TextOf(object? cell) => Readable.Printable(FormattableString.Invariant($"{cell}"));
 
     /// <summary>Trims the trailing spaces with which a table pads its last column.</summary>
     private static void WritePlain(TextWriter output, IAnsiConsole console, Table table)

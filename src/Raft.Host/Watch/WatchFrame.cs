@@ -34,7 +34,7 @@ internal static class WatchFrame
         var room = Math.Max(0, height - lines.Count - 1);
         lines.AddRange(state.Transitions.Skip(state.Transitions.Count - room).Reverse().Select(Transition));
         var fitting = lines.Take(Math.Max(1, height - 1)).Append(new WatchLine("q quits", Tone.Faint));
-        return [.. fitting.Select(l => l with { Text = Cut(Terminal.Printable(l.Text), width) })];
+        return [.. fitting.Select(l => l with { Text = Cut(Readable.Printable(l.Text), width) })];
     }
 
     private static WatchLine Title(WatchState state, int width)

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Formatting;
 
 namespace Raft.Programs.Logging;
 
@@ -39,8 +40,8 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
     {
         var time = Time.ToLocalTime().ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
         var source = Source.Length == 0 || IsOurs(Source) ? "" : $"{Source[(Source.LastIndexOf('.') + 1)..]}: ";
-        var cause = Cause is null ? "" : $" [{Cause.GetType().Name}: {Cause.Message.ReplaceLineEndings(" ")}]";
-        return $"{time} {Names.Short} {source}{Message.ReplaceLineEndings(" ")}{cause}";
+        var cause = Cause is null ? "" : $" [{Cause.GetType().Name}: {Cause.Message}]";
+        return Readable.Printable($"{time} {Names.Short} {source}{Message}{cause}".ReplaceLineEndings(" "));
     }
 
     /// <summary>

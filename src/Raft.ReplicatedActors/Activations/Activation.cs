@@ -7,6 +7,9 @@ namespace Raft.ReplicatedActors.Activations;
 /// <summary>An actor on the leader of its group: its queue, its object, and its state with the pending decisions.</summary>
 internal sealed class Activation
 {
+    private long _bytes;
+    private long _idleBytes;
+
     public Activation(string key) => (Key, IdleNode) = (key, new LinkedListNode<Activation>(this));
 
     public string Key { get; }
@@ -49,6 +52,14 @@ internal sealed class Activation
     public bool ChangesTimers { get; set; }
 
     public LinkedListNode<Activation> IdleNode { get; }
+
+    /// <summary>What it holds of the process's budget for its jobs and decisions.</summary>
+    public ref long Bytes => ref _bytes;
+
+    /// <summary>What it holds for its object while it is idle.</summary>
+    public ref long IdleBytes => ref _idleBytes;
+
+    public bool AwaitsMemory { get; set; }
 
     public TimeSpan IdleSince { get; set; }
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -34,7 +35,7 @@ internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
     {
         if (_all.TryGetValue(key, out var activation))
         {
-            if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
+            EndRest(activation);
             return activation;
         }
 
@@ -49,6 +50,7 @@ internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
         if (activation.IdleNode.List is not null) return;
         (activation.IdleSince, activation.Tentative) = (scheduler.Turns.Now, null);
         _idle.AddLast(activation.IdleNode);
+        scheduler.Memory.Hold(ref activation.IdleBytes, activation.Instance?.Bytes ?? 0, HeapHolder.IdleActors);
         if (activation is { Instance: null, Timers: null or { Count: 0 } }) Remove(activation);
         else if (_idle.Count > maxIdle) Remove(_idle.First!.Value);
         if (_idle.Count > 0) _timer ??= scheduler.Turns.Schedule(IdleTime, RemoveOld);
@@ -64,12 +66,26 @@ internal sealed class ActivationTable(HandlerScheduler scheduler, int maxIdle)
 
     public void Remove(Activation activation)
     {
-        if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
+        EndRest(activation);
+        scheduler.Memory.Hold(ref activation.Bytes, 0);
         _all.Remove(activation.Key);
         activation.Waiting.End();
         ActivationTimer.StopAll(activation);
         scheduler.End(activation.Instance);
         activation.Instance = null;
+    }
+
+    /// <summary>Removes the actors that have been idle for longest, until a share of their bytes is left.</summary>
+    public void Shed(double share)
+    {
+        var excess = _idle.Sum(activation => activation.IdleBytes) * (1 - share);
+        for (; excess > 0 && _idle.First?.Value is { } oldest; Remove(oldest)) excess -= oldest.IdleBytes;
+    }
+
+    private void EndRest(Activation activation)
+    {
+        if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
+        scheduler.Memory.Hold(ref activation.IdleBytes, 0, HeapHolder.IdleActors);
     }
 
     private void RemoveOld()

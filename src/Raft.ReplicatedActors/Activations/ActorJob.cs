@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Records;
@@ -25,6 +24,9 @@ internal sealed class ActorJob(
     : HandlerJob(scheduler, call, activation.Key, found)
 {
     private const int MaxFollowers = 64;
+
+    /// <summary>Followers start without a look at the process's memory, and each leaves a state.</summary>
+    private const int MaxFollowerBytes = 1 << 20;
 
     public CommandSequencer Sequencer => sequencer;
 
@@ -108,6 +110,9 @@ internal sealed class ActorJob(
     /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
     public bool HasInnerChanges { get; set; }
 
+    /// <summary>The size of the state for which an earlier run had no room; otherwise 0.</summary>
+    public int GrowsTo { get; private init; }
+
     /// <summary>Distinguishes the job from the others of its term.</summary>
     public long Number { get; private init; } = sequencer.NextNumber();
 
@@ -182,9 +187,10 @@ internal sealed class ActorJob(
             ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
         : Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
 
-    /// <summary>Returns the next run of a command whose transaction has given way.</summary>
-    public ActorJob Again() => new(sequencer, Scheduler, activation, Call, (Kind, Handler))
+    /// <summary>Returns the next run of a command whose transaction has given way, or whose state has found no room.</summary>
+    public ActorJob Again(int growsTo = 0) => new(sequencer, Scheduler, activation, Call, (Kind, Handler))
     {
+        GrowsTo = growsTo,
         Number = Number,
         FirstLocks = FirstLocks,
         GivenWay = GivenWay,
@@ -212,9 +218,10 @@ internal sealed class ActorJob(
     public void AddFollowers()
     {
         var (last, count) = (this, 0);
+        var max = Math.Min(MaxFollowers, MaxFollowerBytes / (1 + (Before?.State.Length ?? 0)));
         foreach (var next in activation.Waiting)
         {
-            if (!next.CanFollow || ++count > MaxFollowers) return;
+            if (!next.CanFollow || ++count > max) return;
             (next.Time, next.UtcNow, next.Follower) = (Time, UtcNow, null);
             last = last.Follower = next;
         }

@@ -28,7 +28,6 @@ internal sealed class CommandSequencer
     private readonly DecisionWriter _writer;
     private readonly TransactionLocks _locks;
     private readonly ReminderClock _reminders;
-    private readonly MessageKeeper _keeper;
     private readonly Screening _screening;
     private readonly UnsettledJobs _unsettled = new();
     private readonly JobPicker _picker;
@@ -42,6 +41,8 @@ internal sealed class CommandSequencer
         (_scheduler, _store, _areSlotsRepaired, _leader) = (scheduler, store, areSlotsRepaired, leader);
         (Term, Source) = (leader.Term, $"{scheduler.Host.Group}@{leader.Cluster}");
         Activations = new ActivationTable(scheduler, maxIdle);
+        Memory = new CommandMemory(scheduler, Wake);
+        scheduler.Memory.Short += Activations.Shed;
         _writer = new DecisionWriter(store, leader);
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
@@ -49,8 +50,8 @@ internal sealed class CommandSequencer
         (Drain, IsDrill) = (new HandlerDrain(scheduler, WakeAll), leader.Cluster.IsDrill());
         Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         _locks = new TransactionLocks(scheduler, Wake);
-        (_keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
-        _screening = new Screening(store, scheduler.Catalog, _keeper);
+        (Keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
+        _screening = new Screening(store, scheduler.Catalog, Keeper);
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
         _reminders.Begin();
@@ -65,7 +66,11 @@ internal sealed class CommandSequencer
 
     public WaitCycles Cycles { get; }
 
+    public CommandMemory Memory { get; }
+
     public OutboxLimits Outbox { get; }
+
+    public MessageKeeper Keeper { get; }
 
     public RecordKeeper Records { get; }
 
@@ -237,10 +242,12 @@ internal sealed class CommandSequencer
         }
 
         activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
+        var isKept = Memory.TryKeep(job);
         if (activation.Running is { } follower) _scheduler.Watch(follower);
-        else if (!job.UsesCommandObject) _scheduler.End(job.Kept);
+        else if (!job.UsesCommandObject || !isKept) _scheduler.End(job.Kept);
         else activation.Instance = job.Kept;
-        Finish(job);
+        if (isKept) Finish(job);
+        else activation.Waiting.AddFirst(job.Again(growsTo: job.After!.Value.State.Length));
         Pump(activation);
     }
 
@@ -281,6 +288,7 @@ internal sealed class CommandSequencer
         Resumptions.End();
         Drain.End();
         Activations.Clear();
+        _scheduler.Memory.Short -= Activations.Shed;
     }
 
     /// <summary>An actor leaves the group. Its decisions that are appended count, and nothing else.</summary>
@@ -350,6 +358,7 @@ internal sealed class CommandSequencer
             Finish(job);
         }
 
+        if (activation.Running is null) Memory.OnPaused(activation);
         if (!activation.IsIdle) return;
         _scheduler.DropIfSpoiled(activation);
         Activations.Rest(activation);
@@ -410,7 +419,7 @@ internal sealed class CommandSequencer
             return;
         }
 
-        if (_keeper.Review(job) is { } why)
+        if (Keeper.Review(job) is { } why)
         {
             GiveUp(job, why);
         }

@@ -39,6 +39,7 @@ internal sealed class JobPicker(
             return null;
         }
 
+        if (!sequencer.Memory.Admits(job)) return null;
         activation.Overtakings = job.Inner is not null && activation.Waiting.Count > 0 ? activation.Overtakings + 1 : 0;
         locks.OnStarting(job.Transaction?.Take(job) ?? activation.Waiting.Dequeue());
         return job;

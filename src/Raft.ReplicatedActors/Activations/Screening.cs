@@ -22,7 +22,7 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
         if (store.Calls.IsOfFormerOwner(call)) job.ConcludeUnnoted(Outcomes.Failed("The caller has moved to another group."));
         else if (store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (job is { Retried: null, Record.Head: { Answer.IsEmpty: false } head })
-            job.Conclude(Outcome.Parser.ParseFrom(head.Answer), isHandled: false);
+            job.Conclude(AnswerOf(job, head), isHandled: false);
         else if (IsOutdatedReminder(job) || keeper.IsOutdated(job)) job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (call.HasRefusal) job.Conclude(Outcomes.Refused(call.Refusal), isHandled: true);
         else if (job.IsBehind = keeper.IsBehind(job)) job.Conclude(Outcomes.Done(default), isHandled: true);
@@ -30,6 +30,17 @@ internal sealed class Screening(ActorStore store, ActorCatalog catalog, MessageK
         else if (call.IfExists && job.Before is null) job.Conclude(Outcomes.Done(default), isHandled: true);
         else return CanNotRun(job);
         return true;
+    }
+
+    /// <summary>The retry of a caller gets the error of a parked callee again, which no longer says what is wrong.</summary>
+    private static Outcome AnswerOf(ActorJob job, RecordHead head)
+    {
+        var answer = Outcome.Parser.ParseFrom(head.Answer);
+        if (answer.HasFailed && job.Call.Chain.Count > 0)
+            answer.Failed = head.Message is null
+                ? $"{job.Key} had parked {job.Call.Type}, and that was discarded, so its caller can't go on. {answer.Failed}"
+                : $"{job.Key} has parked {job.Call.Type}: resend that first. {answer.Failed}";
+        return answer;
     }
 
     private bool CanNotRun(ActorJob job)

@@ -334,7 +334,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             if (key is not null && !outcome.Requester.IsEmpty && outcome.Requester != Outcomes.RequesterOf(call))
                 await AuthorizeAsync(slot, call, cancellationToken).ConfigureAwait(false);
             if (!outcome.ParkedAs.IsEmpty)
-                await ConfirmAnswerAsync(slot, call, key, outcome, cancellationToken).ConfigureAwait(false);
+                outcome = await ConfirmAnswerAsync(slot, call, key, outcome, cancellationToken).ConfigureAwait(false);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
         catch (RequestRefusedException e) when (e.Message.EndsWith(Outcomes.KeyIsUnused, StringComparison.Ordinal))
@@ -354,17 +354,22 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     }
 
     /// <summary>A command that has ended half done stays with the operator unless its caller gets the error.</summary>
+    /// <returns>The error, or the answer of the command if an operator has had it finished.</returns>
     /// <exception cref="OutcomeUnknownException">The operator has it, and so may resend it.</exception>
-    private async Task ConfirmAnswerAsync(int slot, Call call, IdempotencyKey? key, Outcome outcome, CancellationToken stop)
+    private async Task<Outcome> ConfirmAnswerAsync(
+        int slot, Call call, IdempotencyKey? key, Outcome outcome, CancellationToken stop)
     {
         var told = new ResolveMessage { Id = outcome.ParkedAs, IsDiscarded = true, IsTold = true };
         var command = CommandOf(new Call { Kind = call.Kind, Name = call.Name, Resolve = told });
         try
         {
             var applied = await router.ProposeAsync(slot, command, key: null, stop).ConfigureAwait(false);
+            var resolved = ResolvedMessage.Parser.ParseFrom(Outcomes.Parse(applied.Result).Result);
+            if (resolved.IsFound) return outcome;
 
-            // An earlier call with the key may have taken it out.
-            if (key is not null || ResolvedMessage.Parser.ParseFrom(Outcomes.Parse(applied.Result).Result).IsFound) return;
+            // A key's record keeps the last answer: the error again, unless the command was resent.
+            if (key is not null && resolved is { IsPending: false, Answer.IsEmpty: false })
+                return Outcomes.Parse(resolved.Answer.Memory);
         }
         catch (RaftClientException)
         {

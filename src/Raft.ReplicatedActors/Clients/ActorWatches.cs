@@ -17,6 +17,11 @@ internal delegate Task<ReadOnlyMemory<byte>> AskGroup(ReadOnlyMemory<byte> query
 /// <param name="clock">A clock of this process that never goes back.</param>
 internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
 {
+    private const int SmallPageBytes = 2 << 10;
+
+    /// <summary>The page, the object of an event, and its text for a browser.</summary>
+    private const long BytesPerByte = 5;
+
     /// <summary>How long a subscription waits for its group. A restored cluster never answers its former clients.</summary>
     private static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(5);
 
@@ -28,6 +33,8 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
     private int _open;
 
     public LimitUse Limit => new(LimitNames.Subscriptions, Volatile.Read(ref _open), max);
+
+    public HeapBudget Heap { get; init; } = HeapBudget.OfProcess;
 
     /// <summary>Waits before a query is repeated.</summary>
     public Func<TimeSpan, CancellationToken, Task> PauseAsync { get; init; } = Pause.ForAsync;
@@ -48,13 +55,16 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
     public async IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         Func<EventCursor> begin, IRaftCodec codec, AskGroup ask, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        IDisposable? held = null;
         try
         {
             if (Interlocked.Increment(ref _open) > max) throw TooMany();
             var cursor = begin();
             while (true)
             {
-                foreach (var stored in cursor.OnAnswer(await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false)))
+                held?.Dispose();
+                (var events, held) = await NextAsync(cursor, ask, cancellationToken).ConfigureAwait(false);
+                foreach (var stored in events)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     if (EventReader<TActor, TEvent>.TryRead(codec, cursor, stored.Event, out var read))
@@ -64,7 +74,31 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
         }
         finally
         {
+            held?.Dispose();
             Interlocked.Decrement(ref _open);
+        }
+    }
+
+    /// <summary>A slow reader keeps its page. So a large one is dropped until the process has room for it.</summary>
+    private async Task<(IReadOnlyList<StoredEvent> Events, IDisposable? Held)> NextAsync(
+        EventCursor cursor, AskGroup ask, CancellationToken cancellationToken)
+    {
+        var answer = await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false);
+        if (answer.Length <= SmallPageBytes) return (cursor.OnAnswer(answer), null);
+        var bytes = BytesPerByte * answer.Length;
+        var held = Heap.TryHold(HeapHolder.Pages, bytes);
+        try
+        {
+            if (held is null) answer = default;
+            for (; held is null; held = Heap.TryHold(HeapHolder.Pages, bytes))
+                await PauseAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+            if (answer.IsEmpty) answer = await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false);
+            return (cursor.OnAnswer(answer), held);
+        }
+        catch
+        {
+            held?.Dispose();
+            throw;
         }
     }
 

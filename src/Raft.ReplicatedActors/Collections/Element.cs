@@ -55,6 +55,12 @@ internal sealed class Element<T>
         else JsonSerializer.Serialize(json, Value, options);
     }
 
+    /// <summary>About its memory once it is loaded from its row.</summary>
+    public long Bytes => 384 + (3L * Row!.Value.Length);
+
+    /// <summary>Gives it the object that the program still has from an earlier reading.</summary>
+    public void Revive(object value) => (Value, IsLoaded) = ((T)value, true);
+
     public Element<T> Load(IRowScope scope)
     {
         (Value, Unknown, IsLoaded) = (scope.Decode<T>(Row!, out var unknown), unknown, true);
@@ -77,5 +83,6 @@ internal sealed class Element<T>
 
     /// <summary>After a deploy, reading a large collection must not rewrite it.</summary>
     private bool IsStored(ElementRow row, IRowScope scope) => row.Value == Row!.Value
-        || (row.Shape != Row.Shape && row.Value == scope.Encode(scope.Decode<T>(Row, out var unknown), unknown).Value);
+        || ((row.Shape != Row.Shape || scope.HasComputed<T>())
+            && row.Value == scope.Encode(scope.Decode<T>(Row, out var unknown), unknown).Value);
 }

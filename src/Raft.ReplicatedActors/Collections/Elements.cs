@@ -13,11 +13,21 @@ internal sealed class Elements<T>(string keys)
 {
     public const int MaxPageRows = 1024;
 
+    private const int MaxRecentBytes = 4 << 20;
+
+    /// <summary>Values have no identity, so a sample shows how many the program has kept.</summary>
+    private const int ValuesPerSample = 64;
+
     /// <summary>The value of a removed element is null.</summary>
     private OrderedMap<Element<T>?> _touched = new();
     private CollectionHandle? _handle;
     private RowPage? _page;
     private long _changes;
+    private Queue<(string Key, Element<T> Element)>? _recent;
+    private long _recentBytes;
+    private PassedElements? _passed;
+    private int _values;
+    private Action? _beforeChange;
 
     public int Count { get; set; }
 
@@ -30,6 +40,8 @@ internal sealed class Elements<T>(string keys)
     public IEnumerable<(string Key, Element<T> Element)> Loaded =>
         _touched.From("").Where(one => one.Value is { IsLoaded: true })!;
 
+    private PassedElements Passed => _passed ??= new PassedElements();
+
     private string Id => _handle!.Value.Id;
 
     private IRowScope Scope => RowScopes.Current is { } scope && scope.Has(_handle!.Value)
@@ -41,6 +53,35 @@ internal sealed class Elements<T>(string keys)
     public void RequireVersion(int version)
     {
         if (version != Version) throw new InvalidOperationException("The collection has changed during its enumeration.");
+    }
+
+    /// <summary>Lets a loop change the collection, as it may over LINQ's copy. The rest is read before that.</summary>
+    public IEnumerable<TItem> AsCopy<TItem>(IEnumerable<TItem> items)
+    {
+        using var rest = items.GetEnumerator();
+        List<TItem> copy = [];
+        void Copy()
+        {
+            while (rest.MoveNext()) copy.Add(rest.Current);
+        }
+
+        _beforeChange += Copy;
+        try
+        {
+            while (rest.MoveNext()) yield return rest.Current;
+        }
+        finally
+        {
+            _beforeChange -= Copy;
+        }
+
+        foreach (var item in copy) yield return item;
+    }
+
+    public void OnChanging()
+    {
+        (var copy, _beforeChange) = (_beforeChange, null);
+        copy?.Invoke();
     }
 
     /// <summary>Whether <see cref="Find"/> would have to read.</summary>
@@ -72,15 +113,37 @@ internal sealed class Elements<T>(string keys)
         }
     }
 
-    /// <summary>An element that is not a value stays, so that it keeps its identity and its changes are stored.</summary>
+    /// <summary>Returns the last key that is below another one, or the last of all; null if there is none.</summary>
+    public string? KeyBefore(string? end)
+    {
+        while (true)
+        {
+            var (stored, touched) = (StoredKeyBefore(end), _touched.Before(end).FirstOrDefault());
+            if (touched.Key is null || (stored is not null && string.CompareOrdinal(stored, touched.Key) > 0)) return stored;
+            if (touched.Value is not null) return touched.Key;
+            end = touched.Key;
+        }
+    }
+
+    /// <summary>An element that a command can change stays, so that its changes are stored. A query keeps the last few.</summary>
     public Element<T> Load(string key, Element<T> element)
     {
         if (element.IsLoaded) return element;
         var scope = Scope;
-        element.Load(scope);
-        if (scope.IsValue<T>()) return element;
+        if (_passed?.Take(key, scope) is { } known && !scope.IsValue<T>() && !typeof(T).IsValueType) element.Revive(known);
+        else element.Load(scope);
+        if (scope.IsValue<T>())
+        {
+            if (++_values % ValuesPerSample != 0 || typeof(T).IsValueType) return element;
+            Passed.Keep(ValuesPerSample * element.Bytes, scope);
+            Passed.Add(key, element.Value, ValuesPerSample * element.Bytes, scope);
+            return element;
+        }
+
+        if (!scope.TryKeep(element.Bytes)) Passed.Keep(element.Bytes, scope);
         element.Look(scope);
         _touched.Set(key, element, out _);
+        if (!scope.KeepsChanges) Pass(key, element, scope);
         return element;
     }
 
@@ -88,13 +151,18 @@ internal sealed class Elements<T>(string keys)
     /// <param name="element">Null to remove it.</param>
     public void Set(string key, Element<T>? element)
     {
+        OnChanging();
         _changes++;
         if (element is null && _handle is null) _touched.Remove(key);
         else _touched.Set(key, element, out _);
     }
 
     /// <summary>The group removes the rows of a handle that its state no longer has.</summary>
-    public void Clear() => (_touched, _handle, _page, Count, First, Version) = (new(), null, null, 0, 0, Version + 1);
+    public void Clear()
+    {
+        OnChanging();
+        (_touched, _handle, _page, Count, First, Version) = (new(), null, null, 0, 0, Version + 1);
+    }
 
     /// <returns>False if the JSON has the elements themselves, which begin with this token.</returns>
     public bool TryReadHandle(ref Utf8JsonReader json, JsonTokenType start)
@@ -126,6 +194,20 @@ internal sealed class Elements<T>(string keys)
         else if (isReading) json.WriteStringValue((_handle!.Value with { Count = Count }).ToString());
         else json.WriteStringValue(Store(_handle is null ? RowScopes.Current! : Scope).ToString());
         return Count > 0;
+    }
+
+    private void Pass(string key, Element<T> element, IRowScope scope)
+    {
+        (_recent ??= new()).Enqueue((key, element));
+        for (_recentBytes += element.Bytes; _recentBytes > MaxRecentBytes && _recent.Count > 1;)
+        {
+            var (first, oldest) = _recent.Dequeue();
+            _recentBytes -= oldest.Bytes;
+            if (!_touched.TryGetValue(ref first, out var current) || current != oldest) continue;
+            if (oldest.Look(scope)) _changes++;
+            _touched.Remove(first);
+            Passed.Add(first, oldest.Value, oldest.Bytes, scope);
+        }
     }
 
     private CollectionHandle Store(IRowScope scope)
@@ -164,6 +246,22 @@ internal sealed class Elements<T>(string keys)
             if (_page?.Covers(range.First) != true) _page = Scope.Read(range, count);
             if (_page.From(range.First) is { } row) return row.Key[CollectionHandle.IdLength..];
             range = range with { First = _page.Keys.End! };
+        }
+
+        return null;
+    }
+
+    private string? StoredKeyBefore(string? end)
+    {
+        if (_handle is null) return null;
+        var range = KeyRange.WithPrefix(Id) with { IsDescending = true };
+        for (range = end is null ? range : range.After(Id + end); !range.IsEmpty; range = range.After(_page!.Keys.First))
+        {
+            var count = _page?.Keys.First == range.End ? Math.Clamp(4 * _page!.Rows.Count, 64, MaxPageRows) : 16;
+            if (_page is null || string.CompareOrdinal(_page.Keys.First, range.End) >= 0
+                || string.CompareOrdinal(_page.Keys.End, range.End) < 0)
+                _page = Scope.Read(range, count);
+            if (_page.Before(range.End!) is { } row) return row.Key[CollectionHandle.IdLength..];
         }
 
         return null;

@@ -24,7 +24,14 @@ internal interface IRowScope
     /// <summary>Whether a collection in this condition belongs to the actor.</summary>
     bool Has(CollectionHandle handle);
 
-    /// <summary>Returns the first rows of a range.</summary>
+    /// <summary>Counts the memory of elements that were read, or takes some back.</summary>
+    /// <returns>False if the process has no room for them.</returns>
+    bool TryKeep(long bytes);
+
+    /// <summary>Returns what the code gets then.</summary>
+    Exception NoRoom();
+
+    /// <summary>Returns the first rows of a range, in its direction.</summary>
     RowPage Read(KeyRange range, int count);
 
     /// <param name="row">The row.</param>
@@ -44,6 +51,9 @@ internal interface IRowScope
     /// <summary>Returns a hash of an element's stored members; null unless changes of the state are watched.</summary>
     ulong? HashOf<T>(T element);
 
+    /// <summary>Whether an element has computed members, which rows of release 0.5 include.</summary>
+    bool HasComputed<T>();
+
     /// <summary>Whether an element can't change, and equals its copy.</summary>
     bool IsValue<T>();
 
@@ -59,7 +69,12 @@ internal sealed record RowPage(KeyRange Keys, IReadOnlyList<ElementRow> Rows)
     public bool Covers(string key) => string.CompareOrdinal(key, Keys.First) >= 0 && Keys.Reaches(key);
 
     /// <summary>Returns the first row that is not below a key; null if there is none.</summary>
-    public ElementRow? From(string key)
+    public ElementRow? From(string key) => CountBelow(key) is var at && at < Rows.Count ? Rows[at] : null;
+
+    /// <summary>Returns the last row that is below a key; null if there is none.</summary>
+    public ElementRow? Before(string key) => CountBelow(key) is > 0 and var count ? Rows[count - 1] : null;
+
+    private int CountBelow(string key)
     {
         var (low, high) = (0, Rows.Count);
         while (low < high)
@@ -68,7 +83,7 @@ internal sealed record RowPage(KeyRange Keys, IReadOnlyList<ElementRow> Rows)
             (low, high) = string.CompareOrdinal(Rows[middle].Key, key) < 0 ? (middle + 1, high) : (low, middle);
         }
 
-        return low < Rows.Count ? Rows[low] : null;
+        return low;
     }
 }
 

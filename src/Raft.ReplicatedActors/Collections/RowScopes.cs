@@ -7,7 +7,7 @@ namespace Raft.ReplicatedActors.Collections;
 internal static class RowScopes
 {
     [ThreadStatic]
-    private static (IRowScope? Scope, bool IsStoring) _entered;
+    private static (IRowScope? Scope, bool IsStoring, bool IsElement) _entered;
 
     public static IRowScope? Current => _entered.Scope ?? (IsStoring ? null : (RunningHandler.Current as IHasRows)?.Rows);
 
@@ -19,14 +19,24 @@ internal static class RowScopes
 
     public static Entered Enter(IRowScope? scope, bool isStoring = false)
     {
-        (var outer, _entered) = (_entered, (scope, isStoring));
+        (var outer, _entered) = (_entered, (scope, isStoring, IsElement: false));
+        return new Entered(outer);
+    }
+
+    /// <summary>Whether this thread writes what goes into rows, or a state that has some.</summary>
+    public static bool OmitsComputed => _entered.IsStoring || _entered.IsElement;
+
+    /// <summary>Lets an element be written as a row.</summary>
+    public static Entered EnterElement(IRowScope scope)
+    {
+        (var outer, _entered) = (_entered, (scope, IsStoring: false, IsElement: true));
         return new Entered(outer);
     }
 
     /// <summary>Lets a state be read and written again with its handles as they are, and without any rows.</summary>
     public static Entered EnterNone() => Enter(scope: null, isStoring: true);
 
-    public readonly struct Entered((IRowScope? Scope, bool IsStoring) outer) : IDisposable
+    public readonly struct Entered((IRowScope? Scope, bool IsStoring, bool IsElement) outer) : IDisposable
     {
         public void Dispose() => _entered = outer;
     }

@@ -99,10 +99,20 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
     public void Clear() => _elements.Clear();
 
     /// <summary>Returns the entries from a key on, which need not exist. They are read as they are enumerated.</summary>
-    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(SortKeyOf(first));
+    public IEnumerable<KeyValuePair<TKey, TValue>> From(TKey first) => Entries(Walk(SortKeyOf(first)));
+
+    /// <summary>Returns the entries from the highest key down. Unlike LINQ's method, it reads them as they are needed.</summary>
+    public IEnumerable<KeyValuePair<TKey, TValue>> Reverse() => _elements.AsCopy(Entries(WalkBack(end: null)));
+
+    /// <summary>Returns the entries from a key down, which need not exist. They are read as they are enumerated.</summary>
+    public IEnumerable<KeyValuePair<TKey, TValue>> Reverse(TKey highest) =>
+        _elements.AsCopy(Entries(WalkBack(SortKeyOf(highest) + '\0')));
+
+    /// <summary>Returns the last entries. Unlike the method of LINQ, it does not pass over the others.</summary>
+    public IEnumerable<KeyValuePair<TKey, TValue>> TakeLast(int count) => Reverse().Take(count).Reverse();
 
     /// <inheritdoc/>
-    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Entries("").GetEnumerator();
+    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Entries(Walk("")).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -192,13 +202,19 @@ public sealed class StoredDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, T
         (_elements.Count, _elements.Version) = (checked(Count + 1), _elements.Version + 1);
     }
 
-    private IEnumerable<KeyValuePair<TKey, TValue>> Entries(string first) =>
-        Walk(first).Select(one => KeyValuePair.Create(Parse(one.Element.Name), _elements.Load(one.Key, one.Element).Value));
+    private IEnumerable<KeyValuePair<TKey, TValue>> Entries(IEnumerable<(string Key, Element<TValue> Element)> walk) =>
+        walk.Select(one => KeyValuePair.Create(Parse(one.Element.Name), _elements.Load(one.Key, one.Element).Value));
 
-    private IEnumerable<(string Key, Element<TValue> Element)> Walk(string first)
+    private IEnumerable<(string Key, Element<TValue> Element)> Walk(string first) =>
+        Walk(key => _elements.KeyFrom(key is null ? first : key + '\0'));
+
+    private IEnumerable<(string Key, Element<TValue> Element)> WalkBack(string? end) =>
+        Walk(key => _elements.KeyBefore(key ?? end));
+
+    private IEnumerable<(string Key, Element<TValue> Element)> Walk(Func<string?, string?> next)
     {
         var version = _elements.Version;
-        for (var key = _elements.KeyFrom(first); key is not null; key = _elements.KeyFrom(key + '\0'))
+        for (var key = next(null); key is not null; key = next(key))
         {
             yield return (key, _elements.Find(key)!);
             _elements.RequireVersion(version);

@@ -121,6 +121,9 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     /// <summary>Returns the last elements. Unlike the method of LINQ, it does not pass over the others.</summary>
     public IEnumerable<T> TakeLast(int count) => From(() => Count - Math.Clamp(count, 0, Count));
 
+    /// <summary>Returns the elements from the last one back, as they are needed. The list does not change.</summary>
+    public IEnumerable<T> Reverse() => _elements.AsCopy(Backwards());
+
     /// <inheritdoc/>
     public int IndexOf(T item) => FindIndex(other => EqualityComparer<T>.Default.Equals(other, item));
 
@@ -166,6 +169,11 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
         }
     }
 
+    private IEnumerable<T> Backwards()
+    {
+        for (var index = Count - 1; index >= 0; index--) yield return this[index];
+    }
+
     private void RequireRange(int index, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
@@ -200,6 +208,7 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
     /// <summary>Moves the shorter side of the list, so that a number of elements takes the place of another.</summary>
     private void Resize(int index, int removed, int added)
     {
+        _elements.OnChanging();
         var (growth, behind) = (added - removed, Count - index - removed);
         var (isFront, count) = (index < behind, checked(Count + growth));
         var (start, length, shift) = isFront ? (0, index, -growth) : (index + removed, behind, growth);

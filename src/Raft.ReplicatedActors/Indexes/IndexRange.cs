@@ -9,11 +9,28 @@ namespace Raft.ReplicatedActors.Indexes;
 /// <summary>Works out which rows of an index a search wants.</summary>
 internal static class IndexRange
 {
+    private const int MaxChoices = 1000;
+
+    /// <summary>Returns the ranges in ascending order.</summary>
     /// <exception cref="ArgumentException">A value does not suit the index.</exception>
-    public static KeyRange Of(StateIndex index, SearchStates search)
+    public static KeyRange[] Of(StateIndex index, SearchStates search)
     {
-        var (start, part) = (index.Id + KeyOf(index, first: 0, search.Equal), search.Equal.Count);
-        var range = KeyRange.WithPrefix(start) with { IsDescending = search.IsDescending };
+        var (start, part) = (StartOf(index, search), search.Equal.Count);
+        if (search.Mode == SearchMode.Sum && (index.HasElements || part != index.Parts.Count - 1 || !index.Parts[part].IsNumber))
+            throw new ArgumentException($"{index.Title} has no sum: that needs one number for each actor, as its last member.");
+        if (search.Choices is not { } choices) return [Bounded(index, search, start, part)];
+        if (choices.All.Count > MaxChoices || search.Bounds.Count > 0)
+            throw new ArgumentException($"A search for one of several values can have {MaxChoices} of them, and no bound.");
+        var keys = choices.All.Select(choice => start + KeyOf(index, part, choice.Values));
+        return [.. keys.Distinct().Order(StringComparer.Ordinal).Select(KeyRange.WithPrefix)];
+    }
+
+    /// <summary>Returns what all rows of a search begin with.</summary>
+    public static string StartOf(StateIndex index, SearchStates search) => index.Id + KeyOf(index, first: 0, search.Equal);
+
+    private static KeyRange Bounded(StateIndex index, SearchStates search, string start, int part)
+    {
+        var range = KeyRange.WithPrefix(start);
         foreach (var bound in search.Bounds)
         {
             var key = start + KeyOf(index, part, bound.Values);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
@@ -31,12 +32,27 @@ internal sealed class StateImporter(ActorCatalog catalog, Router router, ActorKi
         return new ImportResult(actors.Count, stored, actors.Count - stored);
     }
 
+    /// <summary>Each element of a JSON array counts as a line.</summary>
+    private static string[] Unwrapped(string[] lines)
+    {
+        if (Array.Find(lines, line => !string.IsNullOrWhiteSpace(line))?.TrimStart() is not ['[', ..]) return lines;
+        try
+        {
+            using var json = JsonDocument.Parse(string.Join('\n', lines), new JsonDocumentOptions { MaxDepth = 1000 });
+            return [.. json.RootElement.EnumerateArray().Select(element => element.GetRawText())];
+        }
+        catch (JsonException e)
+        {
+            throw new FormatException($"The input begins as a JSON array, but is not one: {e.Message}", e);
+        }
+    }
+
     private bool IsLarge(ReadOnlyMemory<byte> state) => state.Length + Overhead > router.MaxCommandBytes;
 
     private OrderedDictionary<string, ReadOnlyMemory<byte>> Read(IEnumerable<string> lines)
     {
         var (format, actors) = (new StateLines(catalog, kind), new OrderedDictionary<string, ReadOnlyMemory<byte>>());
-        foreach (var (at, line) in lines.Index().Where(one => !string.IsNullOrWhiteSpace(one.Item)))
+        foreach (var (at, line) in Unwrapped([.. lines]).Index().Where(one => !string.IsNullOrWhiteSpace(one.Item)))
         {
             try
             {

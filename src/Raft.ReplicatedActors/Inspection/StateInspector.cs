@@ -37,13 +37,15 @@ public sealed class StateInspector
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ActorInspector.MaxPage);
-        var request = Continuations.Resume(RequestOf(kind, search), after);
+        var request = Continuations.Resume(RequestOf(kind, search), kind, after);
+        if (request.IsBackward) throw new ArgumentException("This search only goes forward: pass what its last page returned.");
         (request.Limit, request.OmitsRows) = (limit + 1, true);
         var (actors, last, bytes) = (new List<MatchedActor>(), default(StateMatch), 0L);
         var states = StatesOf(kind);
         await foreach (var match in states.FindAsync(request, cancellationToken).ConfigureAwait(false))
         {
-            if (actors.Count == limit || bytes >= PageBytes) return new MatchPage(actors, Continuations.After(request, last));
+            if (actors.Count == limit || bytes >= PageBytes)
+                return new MatchPage(actors, Continuations.After(request, kind, last));
             if (match.Found.Problem.Length > 0) throw new ActorFailedException(ProblemOf(kind, match));
             actors.Add(new MatchedActor(match.Found.Name, Shown(states, match)));
             (last, bytes) = (match, bytes + match.Found.State.Length);
@@ -55,7 +57,8 @@ public sealed class StateInspector
     /// <summary>Counts the actors that a search finds.</summary>
     /// <exception cref="ArgumentException">The index or a value is wrong.</exception>
     public async Task<long> CountAsync(string kind, StateSearch search, CancellationToken cancellationToken = default) =>
-        await StatesOf(kind).CountAsync(RequestOf(kind, search), cancellationToken).ConfigureAwait(false);
+        (await StatesOf(kind).TotalAsync(RequestOf(kind, search), SearchMode.Count, cancellationToken).ConfigureAwait(false))
+        .Count;
 
     /// <summary>
     /// Gets the states of a kind as this build reads them, in the order of the names. Each is whole, but they are not of one
@@ -127,7 +130,7 @@ public sealed class StateInspector
     {
         var request = search.ToRequest();
         if (search.Index.Length == 0)
-            return request is { Equal: [], Bounds: [] }
+            return request is { Equal: [], Bounds: [], Choices: null }
                 ? request
                 : throw new ArgumentException("Name the index of those values.");
         var index = _catalog.Shapes.IndexesOf(KindOf(kind)).Named(search.Index);

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Indexes;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
@@ -17,6 +19,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     private static readonly string[] Known = ["kind", "name", "version", "unknown", "state"];
 
     private readonly StateVersions _versions = catalog.Shapes.StatesOf(kind);
+    private readonly Dictionary<MethodInfo, bool> _isSteady = [];
 
     private Dictionary<ulong, Shape> OfOrleans =>
         field ??= _versions.Shapes.ToDictionary(shape => shape.Id, shape => OrleansJson.WriterOf(shape.Shape));
@@ -116,7 +119,8 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape, IEnumerable<string> kept)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
-        if (shape.WriteBack?.FindChange(given) is { } why) throw new FormatException($"Its state would be misread: {why}.");
+        if (shape.WriteBack?.Graph.Root is { } type) given = ImportedJson.Respell(given, type, Strict);
+        if (shape.WriteBack?.FindLoss(given, IsSteady) is { } why) throw new FormatException($"Its state would be misread: {why}.");
         if (OrleansJson.IsMarked(field) && shape.WriteBack?.FindChange(given, OfOrleans[shape.Id]) is { } omitted)
             throw new FormatException(
                 $"Its state would be misread: {omitted}. Orleans leaves out false, 0 and null. Move the initializer to NewState, "
@@ -130,5 +134,14 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         var state = holder.CurrentState is null ? given : holder.Save(catalog.Codec);
         var limit = _versions.HasRows ? InlinedRows.MaxBytes : catalog.MaxStateBytes;
         return state.Length <= limit ? state : throw new FormatException($"Its state exceeds {Readable.Bytes(limit)}.");
+    }
+
+    /// <summary>Whether a computed member depends on the state alone, so that it must give what the line has.</summary>
+    private bool IsSteady(MethodInfo getter)
+    {
+        if (_isSteady.TryGetValue(getter, out var isSteady)) return isSteady;
+        var code = new IndexCode(_versions.Current.Shape);
+        code.Add(getter, migrations: []);
+        return _isSteady[getter] = code.Outside is null;
     }
 }

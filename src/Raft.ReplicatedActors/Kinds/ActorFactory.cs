@@ -158,6 +158,9 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>The members of that state; null until a query that may use a mapper gets it.</summary>
     public MemberSnapshot? Members { get; set; }
 
+    /// <summary>About the memory of its state and of the elements that its last handler has read.</summary>
+    public long Bytes { get; set; }
+
     /// <summary>Whether a handler has succeeded with it, so that its activation counts.</summary>
     public bool IsActivated { get; set; }
 

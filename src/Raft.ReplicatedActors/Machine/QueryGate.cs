@@ -70,6 +70,7 @@ internal sealed class QueryGate
     public void Release(SlotRange? slots = null)
     {
         _releases++;
+        _queries.Release();
         _polls.Release(slots);
         _searches.Polls.Wake(kind: null);
     }

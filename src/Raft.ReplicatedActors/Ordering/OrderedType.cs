@@ -69,6 +69,10 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
 
     public bool IsText => Order == Text.Order;
 
+    public bool IsReal => Order is "double" or "float";
+
+    public bool IsNumber => IsReal || ReferenceEquals(this, Number);
+
     /// <summary>The interface of a reference to an actor, whose key is its name; null for any other type.</summary>
     private Type? Actor { get; init; }
 

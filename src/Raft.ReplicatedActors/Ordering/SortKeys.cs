@@ -61,6 +61,23 @@ internal static class SortKeys
         return $"{AboveNull}{(bits < 0 ? ~bits : bits ^ long.MinValue):x16}";
     }
 
+    /// <summary>Returns the number of a key; 0 for null.</summary>
+    public static decimal DecimalOf(ReadOnlySpan<char> key)
+    {
+        if (key.Length == 1) return 0;
+        var (isNegative, digits) = (key[0] == Negative, key[2..^1].ToArray());
+        foreach (ref var digit in digits.AsSpan()) digit = isNegative ? (char)('0' + '9' - digit) : digit;
+        var exponent = isNegative ? NoExponent - key[1] : key[1] - NoExponent;
+        var text = string.Create(CultureInfo.InvariantCulture, $"{(isNegative ? "-" : "")}0.{new string(digits)}e{exponent}");
+        return decimal.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
+    }
+
+    /// <inheritdoc cref="DecimalOf"/>
+    public static double DoubleOf(ReadOnlySpan<char> key) => key.Length == 1
+        ? 0
+        : BitConverter.Int64BitsToDouble(long.Parse(key[1..], NumberStyles.HexNumber, CultureInfo.InvariantCulture) is var bits
+            && bits < 0 ? bits ^ long.MinValue : ~bits);
+
     public static string Of(long number) => Of((decimal)number);
 
     public static string Of(Guid id) => $"{AboveNull}{id:N}";

@@ -3,6 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Indexes;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Ordering;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -21,17 +22,24 @@ internal sealed class PageReader(ActorStore store, ActorCatalog catalog, int gro
     private const int MaxReadBytes = 4 << 20;
     private const int Overhead = 32;
 
+    /// <summary>After so many rows of other prefixes, up to so many actors are read by their names.</summary>
+    private const int SkippedBeforeNames = 256, MaxSorted = 1024;
+
+    private int? _valueAt;
     private int _rows;
     private long _read;
     private long _sent;
 
-    public StatePage Page { get; } = new() { Slots = store.Slots.IsPrepared ? store.OwnSlots : null };
+    public StatePage Page { get; } =
+        new() { Slots = store.Slots.IsPrepared ? store.OwnSlots : null, HasHeeded = search.NeedsHeed };
+
+    public decimal Sum { get; private set; }
 
     /// <summary>The actors of the page that exist.</summary>
     public List<(FoundState Found, ActorRecord Actor)> Actors { get; } = [];
 
     private bool IsFull => _rows >= MaxRows || _read >= MaxReadBytes || _sent >= search.MaxBytes / 2
-        || (search.Mode != SearchMode.Count && Page.States.Count >= search.Limit);
+        || (!search.IsTotal && Page.States.Count >= search.Limit);
 
     public void ReadByName()
     {
@@ -52,21 +60,26 @@ internal sealed class PageReader(ActorStore store, ActorCatalog catalog, int gro
     }
 
     /// <param name="index">An index that has seen all actors.</param>
-    /// <param name="range">Its rows that match.</param>
-    public void ReadByIndex(StateIndex index, KeyRange range)
+    /// <param name="ranges">Its rows that match, in ascending order.</param>
+    public void ReadByIndex(StateIndex index, KeyRange[] ranges)
     {
-        var (mayRepeat, isWanted) = (index.HasElements && search.Equal.Count < index.Parts.Count, SlotFilter());
+        var (mayRepeat, isWanted, skipped) = (index.HasElements && search.Equal.Count < index.Parts.Count, SlotFilter(), 0);
         Page.IndexId = index.Id;
-        foreach (var (key, name) in store.Actors.Indexes.In(Remaining(range, index.Id)))
+        var remaining = (search.ReadsDown ? Enumerable.Reverse(ranges) : ranges).Select(range => Remaining(range, index.Id));
+        foreach (var (key, name) in remaining.Where(range => !range.IsEmpty).SelectMany(store.Actors.Indexes.In))
         {
             var (position, actor) = (key[IndexEntries.IdLength..], default(ActorRecord?));
-            if (name.StartsWith(search.Prefix, StringComparison.Ordinal) && isWanted?.Invoke(name) != false)
+            if (!name.StartsWith(search.Prefix, StringComparison.Ordinal))
             {
-                var (entry, isRead) = (key[..^name.Length], mayRepeat || search.Mode != SearchMode.Count);
+                if (++skipped == SkippedBeforeNames && TryReadByNames(index, ranges, position, isWanted)) return;
+            }
+            else if (isWanted?.Invoke(name) != false)
+            {
+                var (entry, isRead) = (key[..^name.Length], mayRepeat || !search.IsTotal);
                 actor = isRead ? store.Actors.Find(ActorKey.Of(search.Kind, name)) : null;
                 if (isRead && !IndexEntries.Contains(actor?.Indexed, entry))
                     Add(name, position, actor: null).Problem = $"The index {index.Title} has a row that the actor lacks.";
-                else if (!mayRepeat || FirstIn(range, actor!.Value.Indexed!) == entry) Add(name, position, actor);
+                else if (!mayRepeat || FirstIn(ranges, actor!.Value.Indexed) == entry) Add(index, entry, name, actor);
             }
 
             if (EndsAt(position, actor)) return;
@@ -96,15 +109,50 @@ internal sealed class PageReader(ActorStore store, ActorCatalog catalog, int gro
         }
     }
 
-    /// <summary>An actor with several elements in the range appears only at the first.</summary>
-    private static string FirstIn(KeyRange range, string[] entries) =>
-        (range.IsDescending ? Enumerable.Reverse(entries) : entries).First(entry =>
-            string.CompareOrdinal(entry, range.First) >= 0 && string.CompareOrdinal(entry, range.End) < 0);
+    /// <summary>An actor with several elements in the ranges appears only at the first, also on a page that goes back.</summary>
+    private string? FirstIn(KeyRange[] ranges, string[]? entries) =>
+        (search.IsDescending ? Enumerable.Reverse(entries ?? []) : entries ?? []).FirstOrDefault(entry => Array.Exists(
+            ranges, range => string.CompareOrdinal(entry, range.First) >= 0 && string.CompareOrdinal(entry, range.End) < 0));
+
+    /// <summary>An index has the rows of all prefixes. If few actors have this one, it is cheaper to sort them.</summary>
+    /// <returns>False if there are too many.</returns>
+    private bool TryReadByNames(StateIndex index, KeyRange[] ranges, string after, Func<string, bool>? isWanted)
+    {
+        var all = KeyRange.WithPrefix(ActorKey.Of(search.Kind, search.Prefix)) with { LikelyRows = MaxSorted };
+        if (search.Mode == SearchMode.Check || store.Actors.KeysIn(all).Skip(MaxSorted).Any()) return false;
+        var bytes = 0L;
+        var found = new SortedDictionary<string, (string Entry, string Name, ActorRecord Actor)>(StringComparer.Ordinal);
+        foreach (var (key, actor) in store.Actors.In(all))
+        {
+            if ((bytes += actor.State.Length) > MaxReadBytes) return false;
+            var name = key[(search.Kind.Length + 1)..];
+            if (FirstIn(ranges, actor.Indexed) is { } entry && IndexEntries.HasValue(entry) && isWanted?.Invoke(name) != false
+                && string.CompareOrdinal(entry + name, index.Id + after) * (search.ReadsDown ? -1 : 1) > 0)
+                found[entry + name] = (entry, name, actor);
+        }
+
+        foreach (var (key, (entry, name, actor)) in search.ReadsDown ? found.Reverse() : found)
+        {
+            Add(index, entry, name, actor);
+            if (EndsAt(key[IndexEntries.IdLength..], actor: null)) break;
+        }
+
+        return true;
+    }
+
+    private void Add(StateIndex index, string entry, string name, ActorRecord? actor)
+    {
+        Add(name, entry[IndexEntries.IdLength..] + name, actor);
+        if (search.Mode != SearchMode.Sum) return;
+        var value = entry.AsSpan(_valueAt ??= IndexRange.StartOf(index, search).Length);
+        if (index.Parts[^1].IsReal) Page.RealSum += SortKeys.DoubleOf(value);
+        else Sum += SortKeys.DecimalOf(value);
+    }
 
     private KeyRange Remaining(KeyRange range, string start)
     {
-        var likely = search.Mode == SearchMode.Count ? MaxRows : Math.Clamp(search.Limit, 1, MaxRows);
-        range = range with { IsDescending = search.IsDescending, LikelyRows = likely };
+        var likely = search.IsTotal ? MaxRows : Math.Clamp(search.Limit, 1, MaxRows);
+        range = range with { IsDescending = search.ReadsDown, LikelyRows = likely };
         return search.After.Length == 0 ? range : range.After(start + search.After);
     }
 
@@ -125,7 +173,7 @@ internal sealed class PageReader(ActorStore store, ActorCatalog catalog, int gro
     {
         var found = new FoundState { Name = name, Position = position };
         Page.Count++;
-        if (search.Mode == SearchMode.Count) return found;
+        if (search.IsTotal) return found;
         Page.States.Add(found);
         _sent += Overhead + name.Length + position.Length;
         if (actor is not { } stored) return found;

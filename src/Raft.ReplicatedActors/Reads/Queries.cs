@@ -31,16 +31,31 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     public const int MaxWaiting = 1024;
     private const int MaxPending = 16_384;
 
-    private readonly ActiveActors _idle = new(maxIdle, scheduler.End);
+    /// <summary>The stored state and its object.</summary>
+    private const long BytesPerByte = 1 + GroupMemory.ObjectPerByte;
+
     private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, JobQueue<QueryJob>? Waiting)> _busy = [];
     private int _pending;
     private long _jobs;
+    private long _idleBytes;
+    private int _releases;
 
     /// <summary>Learns the kind and the name of a stored actor whose activation for a query would have started a timer.</summary>
     public Action<ActorKind, string> OnTimersWanted { get; init; } = (_, _) => { };
 
     /// <summary>Returns what the queries share that one awaits.</summary>
     public required Func<IPendingQuery, SharedRead> Share { get; init; }
+
+    private ActiveActors Idle
+    {
+        get
+        {
+            if (field is not null) return field;
+            field = new(maxIdle, scheduler.End, bytes => scheduler.Memory.Hold(ref _idleBytes, bytes, HeapHolder.IdleActors));
+            scheduler.Memory.Short += field.Shed;
+            return field;
+        }
+    }
 
     public void Begin(Call call, IPendingQuery pending)
     {
@@ -70,18 +85,26 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
             return;
         }
 
+        // The state is the one at which the node may answer; later a snapshot may be half restored.
+        var (actor, held) = (store.Actors.Find(lane.Key), 0L);
+        var bytes = Math.Min(BytesPerByte * (actor?.State.Length ?? 0), scheduler.Host.Heap.MaxWeight);
         _pending++;
+        if (!scheduler.Memory.TryHold(ref held, bytes, isAwaited: call.Chain.Count > 0))
+        {
+            AwaitMemory(bytes, call, pending, found);
+            return;
+        }
+
         var job = new QueryJob(this, scheduler, call, lane.Key, found)
         {
             Pending = pending,
+            Bytes = held,
             SharedRead = found.Handler is { IsAsynchronous: true, IsCommand: false } ? Share(pending) : SharedRead.Of(pending),
             Position = store.Events.EndOf(lane.Key),
             Version = store.Version,
             Origin = (++_jobs, store.Time),
         };
-
-        // The state is the one at which the node may answer; later a snapshot may be half restored.
-        job.Give(store.Actors.Find(lane.Key) is { } actor ? store.Rows.Views.Open(actor) : null, instance: null);
+        job.Give(actor is { } stored ? store.Rows.Views.Open(stored) : null, instance: null);
 
         // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
         var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
@@ -92,12 +115,33 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     }
 
     /// <summary>The state machine's actor stops.</summary>
-    public void Clear() => _idle.Clear();
+    public void Clear() => Idle.Clear();
+
+    /// <summary>A snapshot or a move begins to replace the state, which those that wait for memory have yet to read.</summary>
+    public void Release() => _releases++;
+
+    private void AwaitMemory(long bytes, Call call, IPendingQuery pending, (ActorKind, MessageHandler) found)
+    {
+        var releases = _releases;
+        scheduler.Memory.Wait(bytes, isAwaited: call.Chain.Count > 0, () =>
+        {
+            _pending--;
+            if (releases == _releases) Begin(call, pending, found);
+            else pending.Overload();
+        });
+    }
+
+    private void OnLeft(QueryJob job)
+    {
+        _pending--;
+        var held = job.Bytes;
+        scheduler.Memory.Hold(ref held, 0);
+    }
 
     private void Start(QueryJob job)
     {
         job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
-        var idle = job.RunsOnlyFilters ? null : _idle.Take(job.Key);
+        var idle = job.RunsOnlyFilters ? null : Idle.Take(job.Key);
         if (idle?.FilledFrom is { } source && !source.Span.SequenceEqual((job.Before?.State ?? default).Span))
         {
             scheduler.End(idle);
@@ -110,7 +154,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
     private void GiveBack(QueryJob job)
     {
-        _pending--;
+        OnLeft(job);
         store.Rows.Views.Close(job.Before);
         job.Pending.Overload();
     }
@@ -118,13 +162,13 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void OnEnded(QueryJob job)
     {
         scheduler.OnEnded(job);
-        _pending--;
+        OnLeft(job);
         job.Outcome.Position = job.Position.ToMark();
         var isSound = store.Rows.Views.Close(job.Before);
         if (isSound) job.Pending.Answer(Written.From(job.Outcome));
         else job.Pending.Overload();
         if (job is { Kept.WantsTimers: true, Before: not null }) OnTimersWanted(job.Kind, job.Call.Name);
-        if (isSound && job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
+        if (isSound && job is { Kept: { } kept, Before: not null, IsReusable: true }) Idle.Add(job.Key, kept);
         else scheduler.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);
         var busy = _busy[lane];
@@ -145,6 +189,9 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         private ActorInstance? _remembering;
 
         public required IPendingQuery Pending { get; init; }
+
+        /// <summary>What it holds of the process's budget.</summary>
+        public long Bytes { get; init; }
 
         /// <summary>The position among the actor's events of the state that the handler sees.</summary>
         public EventPosition Position { get; init; }

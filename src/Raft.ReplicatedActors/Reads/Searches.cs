@@ -1,4 +1,6 @@
+using System.Globalization;
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Rows;
@@ -19,6 +21,9 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
 {
     /// <summary>The number of pages that the program's code works on. They must leave threads and memory to handlers.</summary>
     private const int MaxConverting = 16;
+
+    /// <summary>The growing buffer of a state, its copy, and the page's.</summary>
+    private const long BytesPerByte = 6;
 
     private int _converting;
 
@@ -82,8 +87,9 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
             try
             {
                 reader.ReadByIndex(index, IndexRange.Of(index, search));
+                if (reader.Sum != 0) page.Sum = reader.Sum.ToString(CultureInfo.InvariantCulture);
             }
-            catch (ArgumentException e)
+            catch (Exception e) when (e is ArgumentException or OverflowException)
             {
                 page.Invalid = e.Message;
             }
@@ -108,9 +114,10 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         {
             var states = Catalog.Shapes.StatesOf(kind);
             using var rows = RowScopes.Enter(RowScopes.Current!, isStoring: search.OmitsRows);
-            if (!search.OmitsRows && actor.Rows?.Bytes > InlinedRows.MaxBytes)
+            var (limit, text) = scheduler.Memory.Lowered(InlinedRows.MaxBytes, $"{InlinedRows.MaxBytes >> 20} MiB");
+            if (!search.OmitsRows && actor.Rows?.Bytes > limit)
                 throw new ActorFailedException(
-                    $"Its stored collections exceed {InlinedRows.MaxBytes >> 20} MiB, so only a search WithoutRows and a "
+                    $"Its stored collections exceed {text}, so only a search WithoutRows and a "
                     + "projection that OmitsRows can have it. Read its elements through its handlers.");
             found.State = UnsafeByteOperations.UnsafeWrap(states.Rewrite(actor.State, actor.Shape, history));
             found.Shape = states.Current.Id;
@@ -141,8 +148,12 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         ActorKind kind, SearchStates search, StatePage page, IPendingQuery pending,
         List<(FoundState Found, ActorRecord Actor)> actors, Action<FoundState, ActorRecord> work)
     {
+        var held = 0L;
+        var bytes = actors.Sum(one => search.OmitsRows ? one.Actor.State.Length : one.Actor.StateBytes) * BytesPerByte;
         if (actors.Count == 0) Answer(search, page, pending);
-        else if (_converting == MaxConverting) pending.Overload();
+        else if (_converting == MaxConverting
+            || !scheduler.Memory.TryHold(ref held, Math.Min(bytes, scheduler.Host.Heap.MaxWeight), false, HeapHolder.Pages))
+            pending.Overload();
         else Start();
 
         void Start()
@@ -154,6 +165,7 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         void OnRead(string?[]? problems)
         {
             _converting--;
+            scheduler.Memory.Hold(ref held, 0, HeapHolder.Pages);
             foreach (var ((found, _), problem) in actors.Zip(problems ?? [])) found.Problem = problem ?? found.Problem;
             if (problems is null) pending.Overload();
             else Answer(search, page, pending);

@@ -133,6 +133,7 @@ internal sealed class ActorRuntime : ISetHost
             DrainTime = DrainTimeOf(services),
             OnRehearsalFailed = _actors.OnRehearsalFailed,
             HeldDeliveries = _actors.HeldDeliveries,
+            Heap = _actors.Heap,
             OnLeading = number == 0 ? Project : _ => { },
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>, () => Client.OfHandlers),

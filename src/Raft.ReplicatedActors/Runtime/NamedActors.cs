@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Projections;
@@ -35,6 +36,8 @@ internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyD
 
     /// <inheritdoc cref="ActorHost.OnRehearsalFailed"/>
     public Action<string>? OnRehearsalFailed { get; init; }
+
+    public HeapBudget Heap { get; init; } = HeapBudget.OfProcess;
 
     /// <inheritdoc cref="ActorHost.HeldDeliveries"/>
     public int HeldDeliveries { get; init; } = ActorHost.DefaultHeldDeliveries;

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Typed;
 
@@ -38,6 +39,26 @@ public static class ActorSearch
     public static IndexQuery<TActor, TState, TText> StartsWith<TActor, TState, TText>(
         this IndexQuery<TActor, TState, TText> query, string start)
         where TText : IComparable<string>? => query.Bound(BoundKind.StartsWith, start);
+
+    /// <summary>Adds up the indexed numbers, without reading any state.</summary>
+    /// <exception cref="OverflowException">The sum does not fit its type.</exception>
+    public static Task<TNumber> SumAsync<TActor, TState, TNumber>(
+        this IndexQuery<TActor, TState, TNumber> query, CancellationToken cancellationToken = default)
+        where TNumber : struct, INumber<TNumber> => SumAsync<TActor, TState, TNumber>(query.Plan, cancellationToken);
+
+    /// <summary>Adds up the indexed numbers that are not null, without reading any state.</summary>
+    /// <exception cref="OverflowException">The sum does not fit its type.</exception>
+    public static Task<TNumber> SumAsync<TActor, TState, TNumber>(
+        this IndexQuery<TActor, TState, TNumber?> query, CancellationToken cancellationToken = default)
+        where TNumber : struct, INumber<TNumber> => SumAsync<TActor, TState, TNumber>(query.Plan, cancellationToken);
+
+    private static async Task<TNumber> SumAsync<TActor, TState, TNumber>(QueryPlan<TActor, TState> plan, CancellationToken stop)
+        where TNumber : INumber<TNumber>
+    {
+        var states = await plan.OpenAsync(stop).ConfigureAwait(false);
+        var totals = await states.TotalAsync(plan.Search, SearchMode.Sum, stop).ConfigureAwait(false);
+        return TNumber.CreateChecked(totals.Sum) + TNumber.CreateChecked(totals.RealSum);
+    }
 }
 
 /// <summary>Finds actors by their states, as <see cref="ActorSearch"/> does, for classes that handle records.</summary>

@@ -18,4 +18,8 @@ public sealed record FoundActor<TActor, TState>([property: JsonIgnore] TActor Ac
 /// <typeparam name="TState">The type of the states.</typeparam>
 /// <param name="Items">The actors. With a predicate there may be fewer than were asked for, although more follow.</param>
 /// <param name="Continuation">Gets the next page; null after the last. It has the last item's name and indexed value.</param>
-public sealed record SearchPage<TActor, TState>(IReadOnlyList<FoundActor<TActor, TState>> Items, string? Continuation);
+public sealed record SearchPage<TActor, TState>(IReadOnlyList<FoundActor<TActor, TState>> Items, string? Continuation)
+{
+    /// <summary>Gets the page before, in the place of a continuation; null on the first page.</summary>
+    public string? Previous { get; init; }
+}

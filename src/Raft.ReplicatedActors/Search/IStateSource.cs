@@ -12,12 +12,14 @@ internal interface IStateSource
 /// <summary>The states of one kind, in all groups.</summary>
 internal interface IKindStates
 {
+    string Kind { get; }
+
     /// <summary>
     /// Returns all matches, as they are needed. The limit of the search says only how many that are likely to be.
     /// </summary>
     IAsyncEnumerable<StateMatch> FindAsync(SearchStates search, CancellationToken cancellationToken);
 
-    Task<long> CountAsync(SearchStates search, CancellationToken cancellationToken);
+    Task<SearchTotals> TotalAsync(SearchStates search, SearchMode mode, CancellationToken cancellationToken);
 
     /// <exception cref="ActorFailedException">This build can't read the state.</exception>
     object? Read(StateMatch match);
@@ -25,3 +27,6 @@ internal interface IKindStates
 
 /// <summary>An actor that a search has found, and the page that has brought it.</summary>
 internal readonly record struct StateMatch(FoundState Found, StatePage Page);
+
+/// <summary>The number of a search's actors, and the sum of their exact or floating-point values.</summary>
+internal readonly record struct SearchTotals(long Count, decimal Sum, double RealSum);

@@ -17,6 +17,16 @@ public sealed class IndexQuery<TActor, TState, TValue> : StateQuery<TActor, TSta
     /// <summary>Keeps the actors with a value, which may be null.</summary>
     public StateQuery<TActor, TState> Is(TValue value) => Fix<TValue>(value);
 
+    /// <summary>Keeps the actors with one of up to 1,000 values, in the order of the index.</summary>
+    public StateQuery<TActor, TState> In(params IEnumerable<TValue> values)
+    {
+        ArgumentNullException.ThrowIfNull(values);
+        var choices = new SearchChoices { All = { values.Select(value => new SearchBound { Values = { PartsOf(value) } }) } };
+        return Plan.Search.Bounds.Count == 0
+            ? new(Plan.With(search => search.Choices = choices))
+            : throw new InvalidOperationException("In can't follow a bound.");
+    }
+
     /// <summary>Keeps the higher values.</summary>
     public IndexQuery<TActor, TState, TValue> Above(TValue value) => Bound(BoundKind.Above, value);
 

@@ -57,12 +57,12 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
         if (Plan is not { Predicate: null, Limit: null })
             return await this.LongCountAsync(cancellationToken).ConfigureAwait(false);
         var states = await Plan.OpenAsync(cancellationToken).ConfigureAwait(false);
-        return await states.CountAsync(Plan.Search, cancellationToken).ConfigureAwait(false);
+        return (await states.TotalAsync(Plan.Search, SearchMode.Count, cancellationToken).ConfigureAwait(false)).Count;
     }
 
     /// <summary>Gets one page. Any process can go on from it, at any later time.</summary>
     /// <param name="size">The maximum number of actors, from 1 to 10,000.</param>
-    /// <param name="continuation">That of the page before; null for the first page.</param>
+    /// <param name="continuation">What a neighbouring page has for it; null for the first page.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="ArgumentException">The continuation is of another search, or a deploy has changed the index.</exception>
     public async Task<SearchPage<TActor, TState>> PageAsync(
@@ -70,22 +70,26 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPage);
-        var search = Continuations.Resume(Plan.BeforeLimit(nameof(PageAsync)).Search, continuation);
+        var states = await Plan.BeforeLimit(nameof(PageAsync)).OpenAsync(cancellationToken).ConfigureAwait(false);
+        var search = Continuations.Resume(Plan.Search, states.Kind, continuation);
         search.Limit = size + 1;
-        var states = await Plan.OpenAsync(cancellationToken).ConfigureAwait(false);
-        var (items, last, tested) = (new List<FoundActor<TActor, TState>>(), default(StateMatch), 0L);
+        var (items, tested, hasMore) = (new List<FoundActor<TActor, TState>>(), 0L, false);
+        StateMatch? first = null, last = null;
         await foreach (var match in states.FindAsync(search, cancellationToken).ConfigureAwait(false))
         {
             // The caller can read a continuation, so it names only an actor that the caller has got.
-            var isOver = (ExceedsBudget(++tested) && items.Count > 0) || (items.Count == size && Plan.Predicate is null);
-            if (isOver) return new(items, Continuations.After(search, last));
+            hasMore = (ExceedsBudget(++tested) && items.Count > 0) || (items.Count == size && Plan.Predicate is null);
+            if (hasMore) break;
             if (Accept(states, match) is not { } found) continue;
-            if (items.Count == size) return new(items, Continuations.After(search, last));
+            if (hasMore = items.Count == size) break;
             items.Add(found);
-            last = match;
+            (first, last) = (first ?? match, match);
         }
 
-        return new(items, Continuation: null);
+        var onward = hasMore ? Continuations.After(search, states.Kind, last, search.IsBackward) : null;
+        var back = search.After.Length > 0 ? Continuations.After(search, states.Kind, first, !search.IsBackward) : null;
+        if (search.IsBackward) items.Reverse();
+        return search.IsBackward ? new(items, back) { Previous = onward } : new(items, onward) { Previous = back };
     }
 
     /// <summary>Gets the actors as they are needed. None comes twice, even if the loop changes its indexed value.</summary>

@@ -15,6 +15,9 @@ public sealed record StateSearch
     /// <summary>The value to find, or those of a tuple's first members. The bounds apply to the member after these.</summary>
     public IReadOnlyList<string?> Is { get; init; } = [];
 
+    /// <summary>The values of which the member after those of <see cref="Is"/> has one; null for any.</summary>
+    public IReadOnlyList<string?>? In { get; init; }
+
     /// <summary>A lower bound that is left out.</summary>
     public string? Above { get; init; }
 
@@ -46,6 +49,7 @@ public sealed record StateSearch
         {
             Index = search.Index,
             Is = [.. search.Equal.Select(value => value.HasText ? value.Text : null)],
+            In = search.Choices?.All.Select(one => one.Values is [{ HasText: true } first, ..] ? first.Text : null).ToList(),
             Above = Bound(BoundKind.Above),
             AtLeast = Bound(BoundKind.AtLeast),
             Below = Bound(BoundKind.Below),
@@ -69,6 +73,7 @@ public sealed record StateSearch
         ];
         var search = new SearchStates { Index = Index, IsDescending = IsDescending, Prefix = Prefix };
         search.Equal.Add(Is.Select(ValueOf));
+        if (In is not null) search.Choices = new() { All = { In.Select(one => new SearchBound { Values = { ValueOf(one) } }) } };
         foreach (var (kind, text) in bounds.Where(bound => bound.Text is not null))
             search.Bounds.Add(new SearchBound { Kind = kind, Values = { ValueOf(text) } });
         return search;

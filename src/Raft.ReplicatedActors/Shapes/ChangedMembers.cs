@@ -20,6 +20,9 @@ internal sealed class ChangedMembers(
 {
     private static readonly JsonElement Null = JsonElement.Parse("null");
 
+    /// <summary>Chooses the computed members that count, by their getters; null for none.</summary>
+    public Func<MethodInfo, bool>? IsSteady { get; init; }
+
     /// <summary>Returns a clause for the first change; null if there is none.</summary>
     public string? Find(Place place, JsonElement stored, JsonElement written)
     {
@@ -107,10 +110,32 @@ internal sealed class ChangedMembers(
             is { } unsteady)
             return $"{StoredName.Of(type.Type).Local}.{unsteady.Name} is not stored, and gets another value each time it is read "
                 + "(give it a constant initial value, and assign it in NewState or in a handler)";
+        if (IsSteady is not null && InComputed(place, members, written) is { } computed) return computed;
         if (!needsAll || json.Properties.Any(property => property.IsExtensionData)) return null;
         return members.Keys.Except(json.Properties.Select(property => property.Name), members.Comparer)
             .Where(name => !contracts.IsDiscriminator(name))
             .Select(name => Comparison.Lacks(StoredName.Of(type.Type).Local, name)).FirstOrDefault();
+    }
+
+    /// <summary>No computed member is written if one of them throws.</summary>
+    private string? InComputed(Place place, Dictionary<string, JsonElement> members, JsonElement written)
+    {
+        var (type, name) = (place.Type, StoredName.Of(place.Type.Type).Local);
+        foreach (var property in type.Json.Properties.Where(one => one.Set is null && !AllFields.IsStored(type.Json, one)))
+        {
+            if (!members.TryGetValue(property.Name, out var was) || property.Get is null
+                || property.AttributeProvider is not PropertyInfo { GetMethod: { } getter })
+                continue;
+            var isSame = written.TryGetProperty(property.Name, out var now)
+                ? Find(place with { Type = contracts.TypeOf(property.PropertyType), Owner = null }, was, now) is null
+                : was.ValueKind == JsonValueKind.Null;
+            if (isSame || !IsSteady!(getter)) continue;
+            var absent = type.Members.Select(one => one.Property.Name).Where(one => !members.ContainsKey(one)).ToArray();
+            return $"{name}.{property.Name} is computed, and would get another value (remove it from the line"
+                + (absent.Length > 0 ? $", and write its data as {string.Join(" or ", absent)})" : ")");
+        }
+
+        return null;
     }
 
     /// <summary>Returns the value of a member that its writer had and left out; null if that is not known.</summary>

@@ -19,9 +19,9 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
 
     private WriteBack WithoutHooks => field ??= new WriteBack(codec.WithoutHooks, type);
 
-    private Func<ReadOnlyMemory<byte>, byte[]> Rewrite => field ??= typeof(StateCodec)
-        .GetMethod(nameof(StateCodec.Rewrite), BindingFlags.Instance | BindingFlags.Public)!.MakeGenericMethod(type)
-        .CreateDelegate<Func<ReadOnlyMemory<byte>, byte[]>>(codec);
+    private Func<ReadOnlyMemory<byte>, byte[]> Rewrite => field ??= OfCodec(nameof(StateCodec.Rewrite));
+
+    private Func<ReadOnlyMemory<byte>, byte[]> RewriteWhole => field ??= OfCodec(nameof(StateCodec.RewriteWhole));
 
     /// <summary>Does what <see cref="FindChange"/> does, unless the value has passed before or this process wrote it.</summary>
     /// <param name="value">The value.</param>
@@ -42,6 +42,23 @@ internal sealed class WriteBack(StateCodec codec, Type type, bool isReadOnce = f
     /// <inheritdoc cref="FindChangeOnce" path="/param"/>
     public string? FindChange(ReadOnlyMemory<byte> value, Shape? writer = null) =>
         Written(value) is { } written ? Judge(value, written, writer, needsAll: false, drawn: null) : null;
+
+    /// <summary>Does the same for JSON from outside, which may have data where the type only computes a member.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="isSteady">Whether the getter of such a member always gives the same for one value.</param>
+    public string? FindLoss(ReadOnlyMemory<byte> value, Func<MethodInfo, bool> isSteady)
+    {
+        var changes = new ChangedMembers(Graph.Root.Contracts, needsAll: false, drawn: null, skipsHooks: true, keepsOrder: true)
+        {
+            IsSteady = isSteady,
+        };
+        return FindChange(value)
+            ?? (UserCode.OrDefault(() => RewriteWhole(value)) is { } written ? Compare(value, written, null, changes) : null);
+    }
+
+    private Func<ReadOnlyMemory<byte>, byte[]> OfCodec(string method) => typeof(StateCodec)
+        .GetMethod(method, BindingFlags.Instance | BindingFlags.Public)!.MakeGenericMethod(type)
+        .CreateDelegate<Func<ReadOnlyMemory<byte>, byte[]>>(codec);
 
     private byte[]? Written(ReadOnlyMemory<byte> value)
     {

@@ -29,7 +29,8 @@ internal sealed class JsonOutput
     private WrittenAs _purpose;
 
     /// <summary>The serializer does not count the levels within a <see cref="JsonElement"/>, but reading does.</summary>
-    private JsonOutput(int maxDepth) => _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { MaxDepth = maxDepth });
+    private JsonOutput(int maxDepth) =>
+        _writer = new Utf8JsonWriter(new Limited(_bytes), new JsonWriterOptions { MaxDepth = maxDepth });
 
     /// <inheritdoc cref="AllFields.IsOptional"/>
     public static bool HasOptionalFields => _current is { _hasOptionalFields: true };
@@ -53,7 +54,7 @@ internal sealed class JsonOutput
         try
         {
             // A computed member may read all rows of a collection, and every command would pay for that.
-            return Write(value, json, purpose, hasOptionalFields, omitsComputed: RowScopes.IsStoring, out isInDoubt);
+            return Write(value, json, purpose, hasOptionalFields, RowScopes.OmitsComputed, out isInDoubt);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
@@ -106,6 +107,28 @@ internal sealed class JsonOutput
         marked.Write(json[copied..]);
         return marked.WrittenSpan.ToArray();
     }
+
+    /// <summary>Refuses a value before its buffer is allocated. The writer asks for three bytes for each character.</summary>
+    private sealed class Limited(ArrayBufferWriter<byte> bytes) : IBufferWriter<byte>
+    {
+        public void Advance(int count) => bytes.Advance(count);
+
+        public Memory<byte> GetMemory(int sizeHint = 0)
+        {
+            if (sizeHint > bytes.FreeCapacity && bytes.WrittenCount + (sizeHint / 3L) is > MaxIdleBytes and var least)
+                (RunningHandler.Current as ILimitsValues)?.RequireRoom(least);
+            return bytes.GetMemory(sizeHint);
+        }
+
+        public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    }
+}
+
+/// <summary>A handler, whose process may be too small for a value.</summary>
+internal interface ILimitsValues
+{
+    /// <exception cref="ActorDefinitionException">JSON of this size is too large.</exception>
+    void RequireRoom(long bytes);
 }
 
 /// <summary>What some JSON is written for.</summary>

@@ -100,8 +100,12 @@ internal sealed class StateCodec : IStateCodec
     public byte[] Rewrite<T>(ReadOnlyMemory<byte> bytes)
     {
         using var rows = _json!.GraphOf(typeof(T)).HasRows ? RowScopes.EnterNone() : default(RowScopes.Entered?);
-        return JsonOutput.Write(ReadJson<T>(bytes.Span, out _), Contract<T>(), hasOptionalFields: true, out _);
+        return RewriteWhole<T>(bytes);
     }
+
+    /// <summary>Reads JSON that has the elements of its collections, and writes it again with its computed members.</summary>
+    public byte[] RewriteWhole<T>(ReadOnlyMemory<byte> bytes) =>
+        JsonOutput.Write(ReadJson<T>(bytes.Span, out _), Contract<T>(), hasOptionalFields: true, out _);
 
     /// <summary>Returns the JSON of an object's first property.</summary>
     public string FirstValueOf(ReadOnlyMemory<byte> value)

@@ -8,10 +8,12 @@ namespace Raft.ReplicatedActors.Storage;
 /// </summary>
 /// <param name="max">The number of active actors.</param>
 /// <param name="end">Ends an actor that is dropped.</param>
-internal sealed class ActiveActors(int max, Action<ActorInstance> end)
+/// <param name="onWeighed">Learns the new sum of their <see cref="ActorInstance.Bytes"/>; null for nobody.</param>
+internal sealed class ActiveActors(int max, Action<ActorInstance> end, Action<long>? onWeighed = null)
 {
     private readonly Dictionary<string, LinkedListNode<Active>> _byKey = new(StringComparer.Ordinal);
     private readonly LinkedList<Active> _order = new();
+    private long _bytes;
 
     /// <summary>
     /// Removes an actor without ending it. Its entry stays, because a new one for each use would survive collections.
@@ -20,6 +22,7 @@ internal sealed class ActiveActors(int max, Action<ActorInstance> end)
     {
         if (!_byKey.TryGetValue(key, out var node)) return null;
         (var actor, node.ValueRef.Actor) = (node.Value.Actor, null);
+        Count(actor, -1);
         return actor;
     }
 
@@ -29,12 +32,19 @@ internal sealed class ActiveActors(int max, Action<ActorInstance> end)
         else _byKey.Add(key, node = new(new Active(key, Actor: null)));
         node.ValueRef.Actor = actor;
         _order.AddLast(node);
+        Count(actor, 1);
         if (_byKey.Count > max) Forget(_order.First!.Value.Key);
     }
 
     public void Forget(string key)
     {
         if (_byKey.Remove(key, out var node)) Drop(node);
+    }
+
+    /// <summary>Drops those that were used longest ago, until a share of their bytes is left.</summary>
+    public void Shed(double share)
+    {
+        for (var left = _bytes * share; _bytes > left;) Forget(_order.First!.Value.Key);
     }
 
     public void Clear()
@@ -46,7 +56,14 @@ internal sealed class ActiveActors(int max, Action<ActorInstance> end)
     private void Drop(LinkedListNode<Active> node)
     {
         _order.Remove(node);
+        Count(node.Value.Actor, -1);
         if (node.Value.Actor is { } actor) end(actor);
+    }
+
+    private void Count(ActorInstance? actor, int sign)
+    {
+        _bytes += sign * (actor?.Bytes ?? 0);
+        onWeighed?.Invoke(_bytes);
     }
 
     private record struct Active(string Key, ActorInstance? Actor);

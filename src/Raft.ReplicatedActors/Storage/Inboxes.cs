@@ -81,7 +81,13 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
     {
         var key = ActorKey.Of(order.Kind, order.Name);
         var found = _rows.FirstsWith(key, order.Resolve.Id).FirstOrDefault(first => first.Status != InboxStatus.Queued);
-        if (found is null || (order.Resolve.IsTold && !found.IsUntold)) return Outcomes.Done(new ResolvedMessage().ToByteArray());
+        if (order.Resolve.IsTold && found is not { IsUntold: true })
+        {
+            var answer = records.AnswerOf(key, order.Resolve.Id);
+            return Outcomes.Done(new ResolvedMessage { IsPending = found is not null, Answer = answer }.ToByteArray());
+        }
+
+        if (found is null) return Outcomes.Done(new ResolvedMessage().ToByteArray());
         var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
         resent.IsUntold = false;
         ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);

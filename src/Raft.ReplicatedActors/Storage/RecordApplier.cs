@@ -34,6 +34,10 @@ internal sealed class RecordApplier(ActorStore store)
         if (RecordOf(actor, message) is { } head) Send(context, store.Records.Drop(actor, head, context.Time));
     }
 
+    /// <summary>Returns the answer to a command that was parked, if it has ended since.</summary>
+    public ByteString AnswerOf(string actor, ByteString id) =>
+        store.Records.Find(actor, id) is { Phase: RecordPhase.Closed } head ? head.Answer : ByteString.Empty;
+
     /// <summary>A firing that has ended half done outlasts its reminder, and the later firings, as a parked message.</summary>
     public void ReviewDisplaced(CommandContext context)
     {
@@ -64,6 +68,7 @@ internal sealed class RecordApplier(ActorStore store)
         if (call.IsDoubtful) store.Calls.Add(call.Id, TooLate, context.Time, call.Actor);
         if (ReceivedMessages.IdOf(call.FirstId) == Guid.Empty) return;
         var id = RecordIds.Of(RecordIds.IdentityOf(call.FirstId), call.Actor);
-        Send(context, store.Records.OnForsaken(call.Actor, id, context.Time));
+        void Park(InboxMessage parked) => store.Inboxes.Apply(call.Actor, new InboxChange { Kept = parked });
+        Send(context, store.Records.OnForsaken(call.Actor, id, context.Time, call.IsUnheeded ? Park : null));
     }
 }

@@ -108,11 +108,21 @@ internal sealed class StoredRecords(StateTables tables)
     }
 
     /// <summary>The handler that has awaited a command sends it no more. If that is in the inbox, it stays there.</summary>
+    /// <param name="actor">The callee.</param>
+    /// <param name="id">Its record.</param>
+    /// <param name="now">The log time.</param>
+    /// <param name="park">Puts it into the inbox if it has failed half done; null if its caller answers for that.</param>
     /// <returns>What must be released.</returns>
-    public IReadOnlyList<ReleasedCall> OnForsaken(string actor, ByteString id, TimeSpan now)
+    public IReadOnlyList<ReleasedCall> OnForsaken(string actor, ByteString id, TimeSpan now, Action<InboxMessage>? park)
     {
         if (Find(actor, id) is not { } former) return [];
-        var head = new RecordHead(former) { AnswerUntil = 0 };
+        var head = new RecordHead(former) { AnswerUntil = 0, IfUnheeded = null };
+        if (former.IfUnheeded is { } parked && park is not null)
+        {
+            head.Message = new InboxMessage { Id = parked.Id, Lane = parked.Lane };
+            park(parked);
+        }
+
         RemoveHead(KeyOf(actor, id), former);
         Restore(new StoredActor { Key = actor, Record = new RecordRow { Head = head } });
         return head.Message is null ? Drop(actor, head, now) : [];
@@ -182,7 +192,8 @@ internal sealed class StoredRecords(StateTables tables)
     private static string KeyOf(string actor, ByteString id) => RowKey.Of(actor) + Convert.ToHexString(id.Span);
 
     private static int SizeOf(RecordRow row) =>
-        Overhead + row.Part.Length + (row.Head is { } head ? head.Answer.Length + (Overhead * head.Owed.Count) : 0);
+        Overhead + row.Part.Length
+        + (row.Head is { } head ? head.Answer.Length + (Overhead * head.Owed.Count) + (head.IfUnheeded?.Call.Length ?? 0) : 0);
 
     private RecordHead? Find(string key) =>
         (_open.GetValueOrDefault(key) ?? (Resting > 0 ? _rows.Find(key)?.Actor : null))?.Record.Head;

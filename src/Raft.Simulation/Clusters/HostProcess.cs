@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Nodes;
+using Raft.Actors.Protocol;
 using Raft.Simulation.Disks;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Network;
@@ -22,7 +23,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
 
     public SimulatedHost Host => host;
 
-    public SharedByNodes Shared { get; } = new();
+    public SharedByNodes Shared { get; } = new(HeapBudget.Ample);
 
     /// <summary>Null if the run has no automatic backups.</summary>
     public NodeArchiving? Archiving { get; } = host.NewArchiving?.Invoke();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Kinds;
@@ -20,6 +21,9 @@ namespace Raft.Simulation.Handlers;
 /// <param name="program">The actors and their clients.</param>
 internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 {
+    /// <summary>Every other process has room for a few states only, so that calls wait and idle actors leave.</summary>
+    private const int SmallBudget = 16 << 10;
+
     /// <summary>Nodes keep different numbers of actors as objects, which must make no difference.</summary>
     private static readonly int[] MaxActive = [1000, 0, 1, 3];
 
@@ -150,6 +154,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         Projections = [],
         MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
         HeldDeliveries = process.Number % 3,
+        Heap = process.Number % 2 == 0 ? HeapBudget.Ample : new HeapBudget(1L << 50) { Max = SmallBudget },
     };
 
     /// <summary>Returns the groups as a process has them.</summary>

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
@@ -34,6 +35,7 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
         MaxActiveActors = _options.MaxActiveActors,
         OnRehearsalFailed = differences.Add,
         HeldDeliveries = ActorHost.DefaultHeldDeliveries,
+        Heap = HeapBudget.Ample,
 
         // Their polls would be nearly all the work of a simulated day.
         Projections = Group.Nodes.Count > 1

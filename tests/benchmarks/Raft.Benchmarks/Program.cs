@@ -47,6 +47,8 @@ command.Add(EngineWorker.Create());
 command.Add(RowsCommands.Top());
 command.Add(RowsCommands.Writes());
 command.Add(RowsCommands.List());
+command.Add(RowsCommands.Page());
+command.Add(RowsCommands.Limits());
 command.Add(RowsNode.Create());
 command.Add(RowsCommands.ArchiveWrites());
 command.Add(ArchiveRestoreCommand.Create());

@@ -36,18 +36,23 @@ export const button = (textContent, onclick, properties = {}) =>
 /** Returns the label of a field, and the field. */
 export const labelled = (textContent, field) => [make("label", { htmlFor: field.id, textContent }), field];
 
+/** Escapes the characters that make a name look like another one by reversing it. */
+const inOrder = text => typeof text === "string"
+  ? text.replace(/[\u202a-\u202e\u2066-\u2069]/g, mark => `\\u${mark.charCodeAt(0).toString(16)}`)
+  : text;
+
 function fill(element, properties, children) {
   for (const [name, value] of Object.entries(properties)) {
     if (/^(aria-|data-|role$)/.test(name)) element.setAttribute(name, value);
-    else element[name] = value;
+    else element[name] = name === "textContent" ? inOrder(value) : value;
   }
-  element.append(...children.filter(child => child !== null && child !== undefined));
+  element.append(...children.filter(child => child !== null && child !== undefined).map(inOrder));
   return element;
 }
 
 /** Sets the text only if it differs, to keep selections and to make screen readers announce only changes. */
 export function say(element, text) {
-  if (element.textContent !== text) element.textContent = text;
+  if (element.textContent !== inOrder(text)) element.textContent = inOrder(text);
 }
 
 /** Sets an attribute only if it differs; null removes it. */

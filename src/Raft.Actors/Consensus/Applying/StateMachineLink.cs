@@ -369,7 +369,10 @@ internal sealed class StateMachineLink(
     }
 
     /// <summary>The reason to halt a node whose state machine has stopped, or to restart it.</summary>
-    public Exception Failure() => _failure is StateLostException lost ? lost : new NodeHaltedException(
+    public Exception Failure() => _failure is StateLostException ? _failure
+        : _failure?.GetBaseException() as OutOfMemoryException ?? (Exception)Halt();
+
+    private NodeHaltedException Halt() => new(
         $"the state machine failed: {_failure?.Message.TrimEnd('.') ?? "it stopped"}. "
         + (_failure is MisreadCommandException
             ? MisreadCommandException.Remedy

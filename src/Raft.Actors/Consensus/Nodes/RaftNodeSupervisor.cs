@@ -31,9 +31,13 @@ internal sealed class RaftNodeSupervisor(
     /// <summary>Why a node is unavailable between a failure and its next start.</summary>
     public const string Restarting = "it is restarting";
 
+    private const int MaxShortages = 3;
+    private static readonly TimeSpan ShortageMemory = TimeSpan.FromMinutes(5);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly OpenLinks _links = OpenLinks.Of(Context.System);
     private readonly List<IActorRef> _listeners = [];
+    private (int Count, TimeSpan Last) _shortages;
     private TimeSpan _pause = settings.RestartBackoffMin;
 
     /// <summary>The pause after a lost state. A journal that works says nothing about the state, so it only grows.</summary>
@@ -74,6 +78,7 @@ internal sealed class RaftNodeSupervisor(
     {
         if (failure is NodeHaltedException) Halt(failure.Message);
         if (failure is StateLostException) OnStateLost();
+        if (failure.GetBaseException() is OutOfMemoryException) OnOutOfMemory();
         return Directive.Stop;
     });
 
@@ -186,6 +191,16 @@ internal sealed class RaftNodeSupervisor(
     {
         if (_pause < _pauseAfterLoss) _pause = _pauseAfterLoss;
         _pauseAfterLoss = Doubled(_pause);
+    }
+
+    /// <summary>The load may have passed, so the node starts again. If that does not help, only a new process can.</summary>
+    private void OnOutOfMemory()
+    {
+        var now = Context.System.Scheduler.MonotonicClock;
+        _shortages = (now - _shortages.Last < ShortageMemory ? _shortages.Count + 1 : 1, now);
+        if (_shortages.Count == MaxShortages)
+            Environment.FailFast($"{settings.NodeId} keeps running out of memory. Give its process more, and restart it.");
+        _log.Error("{Node} has run out of memory. If this happens again, give its process more.", settings.NodeId);
     }
 
     private TimeSpan Doubled(TimeSpan pause) => TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, settings.RestartBackoffMax.Ticks));

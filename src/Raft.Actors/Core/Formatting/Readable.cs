@@ -8,6 +8,11 @@ internal static class Readable
     /// <summary>Formats a number, independent of the culture.</summary>
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
+    /// <summary>Escapes what would break a line, control a terminal, or reverse the text around it.</summary>
+    public static string Printable(string text) => text.Any(IsUnprintable)
+        ? string.Concat(text.Select(c => IsUnprintable(c) ? $"\\u{(int)c:x4}" : c.ToString()))
+        : text;
+
     /// <summary>Formats a number with digit groups.</summary>
     public static string Grouped(long number) => number.ToString("#,0", CultureInfo.InvariantCulture);
 
@@ -36,4 +41,7 @@ internal static class Readable
     };
 
     private static string Format(FormattableString text) => FormattableString.Invariant(text);
+
+    private static bool IsUnprintable(char c) =>
+        char.IsControl(c) || c is (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 }

@@ -40,4 +40,9 @@ internal static class LimitNames
     public const string Tokens = "tokens";
     public const string Watches = "watches";
     public const string EventStreams = "event-streams";
+    public const string MemoryOfIdleActors = "heap-bytes-of-idle-actors";
+    public const string MemoryOfHandlers = "heap-bytes-of-handlers";
+    public const string MemoryOfCommands = "heap-bytes-of-commands";
+    public const string MemoryOfBodies = "heap-bytes-of-bodies";
+    public const string MemoryOfPages = "heap-bytes-of-pages";
 }

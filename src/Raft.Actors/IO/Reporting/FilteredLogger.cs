@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting.Logging;
+using Raft.Actors.Formatting;
 
 namespace Raft.Actors.Reporting;
 
@@ -30,6 +31,7 @@ internal partial class FilteredLogger : LoggerFactoryLogger
         public override LogLevel LogLevel() => _level;
 
         public override string ToString() =>
-            ActorOfGroup().Match(LogSource) is { Success: true } actor ? $"{actor.Groups["group"]}: {Message}" : $"{Message}";
+            (ActorOfGroup().Match(LogSource) is { Success: true } actor ? $"{actor.Groups["group"]}: " : "")
+            + Readable.Printable($"{Message}".ReplaceLineEndings(" "));
     }
 }

@@ -6,6 +6,7 @@ namespace Raft.Actors.Doctor;
 internal static class LimitTexts
 {
     private const string Slow = "If this lasts, look for a slow disk, follower or state machine, or send less at a time.";
+    private const string MoreMemory = "Or give the process more memory: its loads share a third of its heap.";
     private const string Undelivered =
         "Check that all groups have a leader, and read the errors with raft messages and raft effects.";
 
@@ -50,6 +51,13 @@ internal static class LimitTexts
         LimitNames.Watches => ("watches and waits for locks", "further ones",
             $"Spread the clients over more nodes or gateways, or raise {names.MaxWatches}."),
         LimitNames.EventStreams => ("event streams", "further ones", "Close unused dashboards, or open them at other nodes."),
+        LimitNames.MemoryOfHandlers => ("of memory for busy actors", null,
+            $"At the limit, calls wait. Keep large collections in a StoredList or StoredDictionary. {MoreMemory}"),
+        LimitNames.MemoryOfCommands => ("of memory for pending commands", "commands", $"{Slow} {MoreMemory}"),
+        LimitNames.MemoryOfBodies => ("of memory for the bodies of requests", "large requests",
+            $"Send fewer large requests at a time. {MoreMemory}"),
+        LimitNames.MemoryOfPages => ("of memory for answers on their way", "large reads",
+            $"Look for subscribers, watchers and other clients that read slowly. {MoreMemory}"),
         _ => ($"of {limit}", "some requests", "Ask a node of the newest release for advice."),
     };
 }

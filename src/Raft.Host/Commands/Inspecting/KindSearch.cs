@@ -20,6 +20,9 @@ internal sealed class KindSearch(Option prefix, Option after, Option limit)
     private readonly Option<string[]> _is =
         new("--is") { Description = "With --by: the value to find. Repeat it for a tuple's first members.", HelpName = "VALUE" };
 
+    private readonly Option<string[]> _in =
+        new("--in") { Description = "With --by: one of several values to find. Repeat it for each.", HelpName = "VALUE" };
+
     private readonly Option<bool> _isNull = Flag("--is-null", "With --by: takes the place of an --is whose value is null.");
     private readonly Option<bool> _descending = Flag("--descending", "With --by: show the highest value first.");
     private readonly Option<bool> _count = Flag("--count", "With KIND: print only the number of actors that are found.");
@@ -36,7 +39,7 @@ internal sealed class KindSearch(Option prefix, Option after, Option limit)
 
     public Option[] Options => [_by, .. OfIndex, _count, _check];
 
-    private Option[] OfIndex => [_is, _isNull, .. _bounds.Values, _descending];
+    private Option[] OfIndex => [_is, _isNull, _in, .. _bounds.Values, _descending];
 
     public bool IsAsked(ParseResult parsed) => FirstGiven(parsed.CommandResult, Options) is not null;
 
@@ -108,7 +111,8 @@ internal sealed class KindSearch(Option prefix, Option after, Option limit)
             let value = call.Parsed.GetValue(one.Value)
             where value is not null
             select $"{one.Key}={Uri.EscapeDataString(value)}";
-        return string.Join('&', given.Concat(ValuesOf(call.Parsed.Tokens)).Append(call.QueryOf(prefix)));
+        var choices = (call.Parsed.GetValue(_in) ?? []).Select(value => $"in={Uri.EscapeDataString(value)}");
+        return string.Join('&', given.Concat(choices).Concat(ValuesOf(call.Parsed.Tokens)).Append(call.QueryOf(prefix)));
     }
 
     /// <summary>Only the tokens have the order between <c>--is</c> and <c>--is-null</c>, which is that of a tuple.</summary>

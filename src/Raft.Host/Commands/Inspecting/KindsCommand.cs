@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Commands.Using;
@@ -61,14 +62,14 @@ internal static class KindsCommand
     public static void RequireWhole(IReadOnlyList<string>? silentGroups)
     {
         if (silentGroups is null) return;
-        var names = Terminal.Printable(string.Join(", ", silentGroups));
+        var names = Readable.Printable(string.Join(", ", silentGroups));
         throw new CommandFailedException($"the list is incomplete: there is no response from {names}.", ExitCode.NotNow);
     }
 
     /// <summary>Says how to get the next page, if there is one.</summary>
     public static Task OfferMoreAsync(ClientCall call, string? next) => call.IsJson || next is null
         ? Task.CompletedTask
-        : call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'");
+        : call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Readable.Printable(next)}'");
 
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
     {

@@ -77,6 +77,10 @@ internal static class ImportCommand
         {
             throw new CommandFailedException(e.Message + Unchanged, e.ExitCode);
         }
+        catch (JsonException e)
+        {
+            throw new CommandFailedException($"the input begins as a JSON array, but is not one: {e.Message}{Unchanged}");
+        }
         catch (DecoderFallbackException)
         {
             throw new CommandFailedException($"the input is not in the encoding that its byte order mark names.{Unchanged}");

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Formatting;
 using Raft.Host.Client;
@@ -12,6 +14,8 @@ namespace Raft.Host.Commands.Operating;
 internal static class ImportInput
 {
     private const int BufferBytes = 64 * 1024;
+
+    private static readonly JsonSerializerOptions Deep = new() { MaxDepth = 1000 };
 
     /// <summary>Copies a pipe, which can be read only once, to a private file that ends with this process.</summary>
     public static async Task<Stream> SpoolAsync(Stream pipe, CancellationToken cancellationToken)
@@ -36,10 +40,35 @@ internal static class ImportInput
     /// <summary>Returns the lines from the start, with their line breaks. The bytes of one last until the next.</summary>
     /// <exception cref="CommandFailedException">A line is too long.</exception>
     /// <exception cref="DecoderFallbackException">The input is not in the encoding that its byte order mark names.</exception>
-    public static async IAsyncEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> LinesAsync(
-        Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public static IAsyncEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> LinesAsync(
+        Stream input, CancellationToken cancellationToken)
     {
         var text = TextInput.AsUtf8(input);
+        int first;
+        do first = text.ReadByte();
+        while (first is ' ' or '\t' or '\r' or '\n');
+        return first == '['
+            ? ElementsAsync(TextInput.AsUtf8(input), cancellationToken)
+            : SplitAsync(TextInput.AsUtf8(input), cancellationToken);
+    }
+
+    /// <summary>Each element of a JSON array counts as a line.</summary>
+    private static async IAsyncEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> ElementsAsync(
+        Stream text, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var number = 1L;
+        var elements = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(text, Deep, cancellationToken);
+        await foreach (var element in elements.ConfigureAwait(false))
+        {
+            byte[] line = [.. JsonMarshal.GetRawUtf8Value(element), (byte)'\n'];
+            line.AsSpan(..^1).Replace((byte)'\n', (byte)' ');
+            yield return (number++, line);
+        }
+    }
+
+    private static async IAsyncEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> SplitAsync(
+        Stream text, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         var (buffer, line, number) = (new byte[BufferBytes], new ArrayBufferWriter<byte>(), 1L);
         while (await text.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var read)
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Inspecting;
 using Raft.Host.Commands.Shared;
@@ -68,7 +69,7 @@ internal static class MessagesCommand
         var page = await call.ShowAsync<FailedMessagesAnswer>($"{Path}?{query}", MessagesText.Write, cancellationToken)
             .ConfigureAwait(false);
         if (!call.IsJson && page.Next is { } next)
-            await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Terminal.Printable(next)}")
+            await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Readable.Printable(next)}")
                 .ConfigureAwait(false);
         KindsCommand.RequireWhole(page.SilentGroups);
     }
@@ -106,7 +107,7 @@ internal static class MessagesCommand
     {
         var what = order.Id is null ? $"all {order.Status} messages" : $"the message {order.Id}";
         var whose = order.Name is null ? $"every {order.Kind ?? "actor"}" : $"{order.Kind} {order.Name}";
-        await call.Error.WriteLineAsync(Terminal.Printable($"This ends {what} of {whose} for good.")).ConfigureAwait(false);
+        await call.Error.WriteLineAsync(Readable.Printable($"This ends {what} of {whose} for good.")).ConfigureAwait(false);
         await Confirmation.RequireAsync(Discard, call.Error, cancellationToken).ConfigureAwait(false);
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
@@ -96,7 +97,7 @@ internal sealed class RemoteMembers(ClientCall call, bool waits) : ServiceMember
             var wasNeeded = await new MembersChanging(call, new MembersRequest(change)).EnsureAsync(isAwaited, cancellation)
                 .ConfigureAwait(false);
             var how = !wasNeeded ? "has the change already" : isAwaited ? "is changed" : "is changing";
-            Terminal.WriteLine(call.Error, Terminal.Printable($"Group {group} {how}."), Tone.Faint);
+            Terminal.WriteLine(call.Error, Readable.Printable($"Group {group} {how}."), Tone.Faint);
             return wasNeeded;
         }
         catch (CommandFailedException e)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
@@ -103,6 +104,6 @@ internal static class AccessCommands
             var usable = Uri.TryCreate(link.Url, UriKind.Absolute, out var url) && url.Scheme != node.Scheme
                 ? $"{node.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{url.Fragment}"
                 : link.Url;
-            output.WriteLine(Terminal.Printable(usable));
+            output.WriteLine(Readable.Printable(usable));
         }, cancellationToken);
 }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
@@ -46,7 +47,7 @@ internal static class VerifyCommand
             var lines = await new Progress(parsed.InvocationConfiguration.Error).GetAsync("Verifying", () => VerifyAsync(
                 parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken));
             if (keys.HasSeenRetired) lines = [.. lines, "A signature is from a retired CA. A stolen key could have made it."];
-            foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
+            foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Readable.Printable(line));
             return ExitCode.Done;
         });
     }

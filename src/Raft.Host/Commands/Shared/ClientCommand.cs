@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Formatting;
 using Raft.Actors.Groups;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
@@ -87,7 +88,7 @@ internal sealed class ClientCommand : Command
         }
         catch (Exception e) when (e is CommandFailedException or MembersRefusedException or NoAnswerException)
         {
-            Terminal.WriteLine(console.Error, $"raft: {Terminal.Printable(e.Message)}", Tone.Bad);
+            Terminal.WriteLine(console.Error, $"raft: {Readable.Printable(e.Message)}", Tone.Bad);
             return (e as CommandFailedException)?.ExitCode
                 ?? (e is NoAnswerException ? ExitCode.OutcomeUnknown : ExitCode.Failed);
         }

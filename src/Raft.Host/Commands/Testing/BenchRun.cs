@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
 using Spectre.Console;
@@ -141,5 +142,5 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
     }
 
     private void Complain(string message) =>
-        Terminal.WriteLine(console.Error, $"raft: {Terminal.Printable(message)}", Tone.Bad);
+        Terminal.WriteLine(console.Error, $"raft: {Readable.Printable(message)}", Tone.Bad);
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
-using Raft.Host.Rendering;
 using Raft.Simulation;
 using Raft.Simulation.Traces;
 using Spectre.Console;
@@ -41,7 +41,7 @@ internal sealed class SimulateCommand(
             }
             catch (FormatException e)
             {
-                parsed.InvocationConfiguration.Error.WriteLine($"raft: {Terminal.Printable(e.Message)}");
+                parsed.InvocationConfiguration.Error.WriteLine($"raft: {Readable.Printable(e.Message)}");
                 return Task.FromResult(ExitCode.BadUsage);
             }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Actors.Formatting;
 using Raft.Host.Rendering;
 using Raft.Simulation;
 using Raft.Simulation.Faults;
@@ -72,7 +73,7 @@ internal static class SimulateText
 
     /// <summary>Indents a fact of several lines, such as an exception with its stack trace.</summary>
     private static string Indented(string fact) =>
-        string.Join("\n          ", fact.ReplaceLineEndings("\n").Split('\n').Select(Terminal.Printable));
+        string.Join("\n          ", fact.ReplaceLineEndings("\n").Split('\n').Select(Readable.Printable));
 
     private static string Words(FaultKind kind) => string.Concat(
         kind.ToString().Select((c, i) =>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
 using Raft.Host.Rendering;
@@ -59,7 +60,7 @@ internal static class KeyValueWatch
         CancellationToken cancellationToken)
     {
         var watch = new KeyWatch(nodes, reason => Terminal.WriteLine(
-            console.Error, $"raft: {Terminal.Printable(reason.TrimEnd('.'))}; the watch resumes from there.", Tone.Warning));
+            console.Error, $"raft: {Readable.Printable(reason.TrimEnd('.'))}; the watch resumes from there.", Tone.Warning));
         using var api = new NodeApi([nodes[0]]);
         await foreach (var item in watch.ReadAsync(keys, after, cancellationToken).ConfigureAwait(false))
         {

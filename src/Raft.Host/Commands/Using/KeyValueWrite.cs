@@ -4,7 +4,6 @@ using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
-using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands.Using;
 
@@ -121,7 +120,7 @@ internal static class KeyValueWrite
             throw new CommandFailedException("the key is set, but will not end: the node runs a release before 0.5. Upgrade it.");
         await call.Out.WriteLineAsync(call.IsJson
             ? text
-            : $"{Terminal.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
+            : $"{Readable.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
                 + $"index {done.Index}, term {done.Term}{(done.Lease == 0 ? "" : $", lease {done.Lease}")}")
             .ConfigureAwait(false);
     }

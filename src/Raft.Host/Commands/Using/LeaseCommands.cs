@@ -97,7 +97,7 @@ internal static class LeaseCommands
             }
             catch (RaftRequestException e) when (hasBegun && e.IsTransient)
             {
-                var warning = $"raft: lease {id} is not renewed; trying again. {Terminal.Printable(e.Reason)}";
+                var warning = $"raft: lease {id} is not renewed; trying again. {Readable.Printable(e.Reason)}";
                 Terminal.WriteLine(console.Error, warning, Tone.Warning);
             }
         }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Activations.Subscriptions;
 using Raft.ReplicatedActors.Protocol;
@@ -13,6 +14,9 @@ internal static class Changes
 {
     /// <summary>The limit of a state, and of what one command or transaction adds to the log.</summary>
     public const int MaxBytes = 64 << 20;
+
+    /// <summary>A value of this size fits any heap.</summary>
+    public const int Slack = 256 << 10;
 
     /// <summary>With this, no log time overflows when the reminder is applied.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.MaxValue / 2;
@@ -44,8 +48,10 @@ internal static class Changes
         if (!change.IsDeleted) SetShape(job, change, shape);
         if (!change.IsDeleted) SetState(job, change, state, isRevised || change.HasShape);
         ShapeRecorder.Add(job, change, actions);
-        if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);
-        return change;
+        var bytes = actions?.Count > 0 ? change.CalculateSize() : 0;
+        return bytes > (job.Before?.State.Length ?? 0) + Slack && ProblemOf(job, bytes) is { } tooLarge
+            ? throw tooLarge
+            : change;
     }
 
     /// <summary>Returns the change of a command that has not succeeded: its answer, too, rests on a revision.</summary>
@@ -61,18 +67,23 @@ internal static class Changes
         return change;
     }
 
-    public static ActorDefinitionException TooLarge(ActorJob job) => new(
-        $"{job.Call.Kind} would store more than {MaxBytes >> 20} MiB for {job.Call.Type}; its state is unchanged. Spread "
-        + "the data over several actors or commands.");
+    /// <summary>Returns why a command can't store so many bytes; null if it can.</summary>
+    public static ActorDefinitionException? ProblemOf(HandlerJob job, long bytes) =>
+        job.Scheduler.Memory.Lowered(MaxBytes, $"{MaxBytes >> 20} MiB") is var (limit, text) && bytes > limit
+            ? new($"{job.Call.Kind} would store more than {text} for {job.Call.Type}; its state is unchanged. Spread the data "
+                + "over several actors or commands.")
+            : null;
 
     /// <summary>A state that is beyond a lowered limit can still shrink.</summary>
     private static void RequireRoom(ActorJob job, ReadOnlyMemory<byte> state)
     {
-        var limit = job.Catalog.MaxStateBytes;
-        if (state.Length > Math.Max(limit, job.Before?.State.Length ?? 0))
+        if (state.Length <= job.Before?.State.Length || state.Length <= Math.Min(Slack, job.Catalog.MaxStateBytes)) return;
+        var own = job.Catalog.MaxStateBytes;
+        var (limit, text) = job.Scheduler.Memory.Lowered(own, $"MaxStateBytes is {own}");
+        if (state.Length > limit)
             throw new ActorDefinitionException(
-                $"{job.Call.Type} would make the state of {job.Call.Kind} grow to {state.Length} bytes, and MaxStateBytes is "
-                + $"{limit}; it is unchanged. Spread the data over several actors.");
+                $"{job.Call.Type} would make the state of {job.Call.Kind} grow to {state.Length} bytes, "
+                + $"{(limit < own ? "beyond" : "and")} {text}; it is unchanged. Spread the data over several actors.");
     }
 
     private static ActorChange Begin(ActorJob job) => new()

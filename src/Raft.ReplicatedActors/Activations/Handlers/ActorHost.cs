@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
@@ -50,6 +51,8 @@ internal sealed record ActorHost
 
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<ICallSender> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
+
+    public HeapBudget Heap { get; init; } = HeapBudget.Ample;
 
     /// <summary>Holds back those calls during a backup.</summary>
     public CallHold Hold { get; init; } = new();

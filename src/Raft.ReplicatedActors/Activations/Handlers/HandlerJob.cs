@@ -13,6 +13,7 @@ using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
+using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
@@ -30,7 +31,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
 internal abstract class HandlerJob(
     HandlerScheduler scheduler, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
-    : IHandlerScope, IHasRows
+    : IHandlerScope, IHasRows, ILimitsValues
 {
     private const int Open = 0;
     private const int Returned = 1;
@@ -54,6 +55,7 @@ internal abstract class HandlerJob(
     private volatile bool _isActivating;
     private volatile ActorDefinitionException? _droppedCall;
     private bool _hasReportedLate;
+    private long _elementBytes;
 
     public HandlerScheduler Scheduler => scheduler;
 
@@ -337,6 +339,25 @@ internal abstract class HandlerJob(
 
     public void DiscardRows() => _rows = null;
 
+    /// <summary>Holds memory for the elements that the handler has read, unless there is too little. Thread-safe.</summary>
+    public bool TryHoldElements(long bytes) =>
+        bytes <= Host.Heap.Max + Host.Heap.MaxWeight && scheduler.Memory.TryHold(ref _elementBytes, bytes, isAwaited: true);
+
+    public void ReleaseElements()
+    {
+        if (_rows is not null || _elementBytes > 0) scheduler.Memory.Close(ref _elementBytes);
+    }
+
+    /// <summary>A state that is beyond a lowered limit can still be read, and shrink.</summary>
+    void ILimitsValues.RequireRoom(long bytes)
+    {
+        var (limit, text) = scheduler.Memory.Lowered(Changes.MaxBytes, name: "");
+        if (limit < Changes.MaxBytes && bytes > Math.Max(limit, Before?.State.Length ?? 0) + Changes.Slack)
+            throw new ActorDefinitionException(
+                $"{call.Kind}.{Signature} has a state, message or result beyond {text}; its state is unchanged. Make it smaller, "
+                + "or give all nodes more memory.");
+    }
+
     public void OnDeleting()
     {
         if (!IsDeleting) (_found, IsDeleting) = (StateWatch.Begin(this, _actor!), true);
@@ -506,6 +527,7 @@ internal abstract class HandlerJob(
 
     private void Return(Handled handled, ActorInstance? instance)
     {
+        var stateBytes = Math.Max(handled.State.Length, Before?.State.Length ?? 0);
         if (!IsAbandoned) instance?.Actor.Enter(null);
         if (!handled.Outcome.Result.IsEmpty && !IsDurable)
             handled.Outcome.ResultShape = Catalog.Shapes.Results.TextFor(call, Handler);
@@ -513,6 +535,7 @@ internal abstract class HandlerJob(
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null
             : Undo(handled.Outcome, instance);
+        next?.Bytes = (GroupMemory.ObjectPerByte * stateBytes) + (_rows?.KeptBytes ?? 0);
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         if (next != instance) scheduler.End(instance);
         if (isInTime) End(handled, next);

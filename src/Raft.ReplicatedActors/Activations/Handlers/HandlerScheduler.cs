@@ -33,7 +33,9 @@ internal sealed class HandlerScheduler(
 
     public CollectionRows Rows { get; init; } = null!;
 
-    public Transfers Transfers { get; } = new(turns);
+    public GroupMemory Memory { get; } = new(host.Heap, turns);
+
+    public Transfers Transfers => LazyInitializer.EnsureInitialized(ref field, () => new(turns, Memory));
 
     public Deactivations Deactivations { get; } = new(host, turns);
 
@@ -69,6 +71,7 @@ internal sealed class HandlerScheduler(
     /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>
     public void OnEnded(HandlerJob job)
     {
+        job.ReleaseElements();
         if (!job.IsAbandoned) _running.Remove(job);
     }
 
@@ -101,6 +104,7 @@ internal sealed class HandlerScheduler(
         _timer?.Dispose();
         foreach (var job in _running.Keys.ToArray()) job.Abandon("The node has stopped.");
         _running.Clear();
+        Memory.Stop();
     }
 
     private void EndElsewhere(ActorInstance instance)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
 
@@ -9,7 +10,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// Holds bytes that don't fit into one message while they travel in parts: a page on its way to a reader, or a state that is
 /// imported. They are not replicated; a client that loses them begins again. Used on the turn.
 /// </summary>
-internal sealed class Transfers(IStateMachineTurns turns)
+internal sealed class Transfers(IStateMachineTurns turns, GroupMemory memory)
 {
     private const int MaxBytes = 256 << 20;
     private const int MaxCount = 1024;
@@ -53,9 +54,10 @@ internal sealed class Transfers(IStateMachineTurns turns)
     private Transfer? Add(ByteString id, int length, Func<byte[]> create)
     {
         if (_all.TryGetValue(id, out var known)) return known;
-        if (length <= 0 || _bytes + length > MaxBytes || _all.Count == MaxCount) return null;
+        if (length is <= 0 or > MaxBytes || _all.Count == MaxCount || length > memory.Budget.MaxWeight
+            || !memory.TryHold(ref _bytes, _bytes + length, isAwaited: false, HeapHolder.Pages))
+            return null;
         var transfer = _all[id] = new Transfer(create()) { UsedAt = turns.Now };
-        _bytes += length;
         Watch(id, transfer);
         return transfer;
     }
@@ -69,7 +71,8 @@ internal sealed class Transfers(IStateMachineTurns turns)
     private void Remove(ByteString id, Transfer transfer)
     {
         transfer.Timer?.Dispose();
-        if (_all.TryRemove(KeyValuePair.Create(id, transfer))) _bytes -= transfer.Bytes.Length;
+        if (_all.TryRemove(KeyValuePair.Create(id, transfer)))
+            memory.Hold(ref _bytes, _bytes - transfer.Bytes.Length, HeapHolder.Pages);
     }
 
     private sealed class Transfer(byte[] bytes)

@@ -218,7 +218,7 @@ internal sealed class HandlerRecord
         {
             _isEnded = true;
             if (_problem is not null || Missing == 0 || (!isComplete && _held.Count == 0)) return _problem;
-            var missing = _steps.Unclaimed.Where(step => step.HasEffect).Select(step => step.Step).ToList();
+            var missing = _steps.Unclaimed.Where(step => step.MustRecur).Select(step => step.Step).ToList();
             var own = _held.FirstOrDefault();
             return _problem = Difference(own, missing.Find(step => step.Actor == own?.Actor) ?? missing[0]);
         }
@@ -235,8 +235,8 @@ internal sealed class HandlerRecord
             (_unsaved, _released, _saving, _unreleasedBytes) = (new RecordPart(), [], null, 0);
             if (!_hasStart && phase != RecordPhase.Closed) (part.Start, _hasStart) = (NewStart(), true);
             if (phase == RecordPhase.Kept) part.Due.Add(_steps.Due().Except(part.Due).ToArray());
-            if (phase == RecordPhase.Kept) head.Owed.Add(Owed());
-            if (phase == RecordPhase.Closed) released.AddRange(Owed());
+            if (phase == RecordPhase.Kept) head.Owed.Add(Owed(hasGoneOn: false));
+            if (phase == RecordPhase.Closed) released.AddRange(Owed(hasGoneOn: _job.Outcome?.IsFinal() != false));
             var change = new RecordChange { Actor = _job.Key, Head = head, Part = phase == RecordPhase.Closed ? null : part };
             return (change, released, saving);
         }
@@ -250,9 +250,9 @@ internal sealed class HandlerRecord
         lock (_lock) return read();
     }
 
-    private IEnumerable<ReleasedCall> Owed() => _steps.All
+    private IEnumerable<ReleasedCall> Owed(bool hasGoneOn) => _steps.All
         .Where(step => step.IsAwaitedAgain && !(step.IsHandedOn && _job.Outcome.HasResult))
-        .Select(step => step.Release(isFinal: true));
+        .Select(step => new ReleasedCall(step.Release(isFinal: true)) { IsUnheeded = hasGoneOn || step.Answer is null });
 
     private RecordStart NewStart()
     {
@@ -313,8 +313,9 @@ internal sealed class HandlerRecord
         + "effect. Return less from them, or spread the work over several messages.";
 
     private string Difference(RecordStep? own, RecordStep earlier) =>
-        $"{Name} ran again and differs: it {(own is null ? "has ended" : $"sends {own.Describe()}")} where its earlier run sent "
-        + $"{earlier.Describe()}. The commands of the earlier run stay in effect. Each run must make the same calls: get outside "
+        $"{Name} ran again and differs: it {(own is null ? "has ended" : $"sends {own.Describe()}")} where its earlier run "
+        + $"{(earlier.Kind == StepKind.Once ? $"used Context.Once(\"{earlier.Method}\")" : $"sent {earlier.Describe()}")}."
+        + " The commands of the earlier run stay in effect. Each run must make the same calls: get outside "
         + "values with Context.Once, and the time and ids from Context.";
 }
 

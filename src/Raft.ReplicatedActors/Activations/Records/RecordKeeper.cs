@@ -138,7 +138,7 @@ internal sealed class RecordKeeper(
             job.Transaction?.Changes.Clear();
             job.Transaction?.TimerJobs.Clear();
             if (job.IsRehearsal) scheduler.Host.OnRehearsalFailed!(problem);
-            record.Parking = job.Timer is null && record.IsHalfDone ? Parking.Wrong : Parking.None;
+            record.Parking = job.Timer is null && (record.IsHalfDone || record.Missing > 0) ? Parking.Wrong : Parking.None;
         }
         else if (job is { IsDurable: false, Timer: null, Outcome.HasResult: false }
             && (record.IsHalfDone || record.Former is not null))
@@ -169,6 +169,7 @@ internal sealed class RecordKeeper(
         head.IsHalfDone = isKept && record.IsHalfDone;
         if (isKept && kept is not null) head.Message = new InboxMessage { Id = kept.Id, Lane = kept.Lane };
         if (job.Timer is not null) return;
+        if (head.IsHalfDone && kept is null && !job.Outcome.IsFinal()) head.IfUnheeded = sequencer.Keeper.Unheeded(job);
 
         // A caller that has missed the answer would run the command again, and so would one that retries a parked command.
         if (job.IsDurable ? record.Head is { Answer.IsEmpty: false } && job.IsLastAttempt : kept is not null || IsUnclaimed(job))
@@ -176,7 +177,8 @@ internal sealed class RecordKeeper(
         if (head.Answer.IsEmpty) return;
         head.Owner = OwnerOf(job.Call);
         change.AnswerFor = job.IsDurable ? 0
-            : IsUnclaimed(job) ? (long)leader.MemoryOf(job.Resumed?.HasKey == true).TotalMilliseconds
+            : job.Command?.HasKey == true || IsUnclaimed(job)
+                ? (long)leader.MemoryOf(job.Command?.HasKey ?? job.Resumed?.HasKey == true).TotalMilliseconds
             : job.Call.IsRetried && HasCaller(job) ? -1
             : 0;
     }

@@ -29,7 +29,10 @@ internal sealed class RunStep(RecordStep step)
 
     public bool IsCommand => Step.Kind == StepKind.Command;
 
-    /// <summary>Whether it may have changed something, so that each later run must make it too.</summary>
+    /// <summary>Whether each later run must make it too. A <c>Once</c> may have done something outside.</summary>
+    public bool MustRecur => HasEffect || (Step.Kind == StepKind.Once && !IsLost);
+
+    /// <summary>Whether it is a command that may have changed something.</summary>
     public bool HasEffect => IsCommand && (IsLost || Answer is null or { HasResult: true } or { IsHalfDone: true });
 
     /// <summary>The id of the command's first attempt.</summary>

@@ -21,13 +21,13 @@ internal sealed class StepList
         {
             if (!_unclaimed.TryGetValue(KeyOf(step.Step), out var same)) _unclaimed[KeyOf(step.Step)] = same = [];
             same.Add(step);
-            Missing += step.HasEffect ? 1 : 0;
+            Missing += step.MustRecur ? 1 : 0;
         }
     }
 
     public IReadOnlyList<RunStep> All => _all;
 
-    /// <summary>The number of commands that may be in effect, and that this run has not made.</summary>
+    /// <summary>The number of steps that must recur, and that this run has not made.</summary>
     public int Missing { get; private set; }
 
     public int Commands { get; private set; }
@@ -48,7 +48,7 @@ internal sealed class StepList
     public void Claim(RunStep step)
     {
         _unclaimed[KeyOf(step.Step)].Remove(step);
-        Missing -= step.HasEffect ? 1 : 0;
+        Missing -= step.MustRecur ? 1 : 0;
     }
 
     public RunStep Add(RecordStep step)
@@ -72,15 +72,15 @@ internal sealed class StepList
     public void OnAnswered(RunStep step, Outcome outcome) => (step.Answer, step.Order) = (outcome, ++_answers);
 
     /// <summary>
-    /// Returns the steps that the next attempt makes anew: those that have failed, and the queries on which no effect rests,
-    /// because their answers may have caused the failure.
+    /// Returns the steps that the next attempt makes anew: those that have failed, and the queries and refused commands on
+    /// which no effect rests, because their answers may have caused the failure.
     /// </summary>
     public IEnumerable<int> Due()
     {
-        var last = _all.FindLastIndex(step => step.HasEffect);
+        var last = _all.FindLastIndex(step => step.MustRecur);
         return from step in _all
                where !step.IsDue && (step.IsLost ? !step.IsCommand
-                   : step.Answer?.IsFinal() == false || (step.Step.Kind == StepKind.Query && step.Step.Number > last))
+                   : step.Answer?.IsFinal() == false || step.Step.Number > last)
                select step.Step.Number;
     }
 

@@ -43,6 +43,17 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         return null;
     }
 
+    /// <summary>Returns a callee that has failed half done as it is parked if its caller does not see to it.</summary>
+    public InboxMessage Unheeded(ActorJob job)
+    {
+        var (id, error) = (job.Record!.Id, job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
+        var parked = new InboxMessage { Id = id, Lane = Lanes.Apart(id), Call = ContentOf(job, id), Record = id };
+        (parked.Status, parked.Failures, parked.Since) = (InboxStatus.Parked, 1, sequencer.UtcNow().ToUnixTimeMilliseconds());
+        parked.Error = Shortened($"It has failed half done, and {job.CallerKey} has gone on without it. {error}");
+        parked.Steps.Add(job.Record.Taken);
+        return parked;
+    }
+
     public static string Shortened(string error) => error.Length <= MaxErrorLength
         ? error
         : error[..(char.IsHighSurrogate(error[MaxErrorLength - 1]) ? MaxErrorLength - 1 : MaxErrorLength)] + "…";
@@ -128,7 +139,6 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         kept.EndsProcess = job.IsTooDeep;
         if (++kept.Failures >= policy.MaxAttempts || job.IsTooDeep) kept.Status = InboxStatus.Parked;
         else (kept.Status, kept.Due) = (InboxStatus.Retrying, now + (long)policy.DelayAfter(kept.Failures).TotalMilliseconds);
-        var isUntold = job is { Record.IsHalfDone: true, Call.IfRefused: null };
-        return kept.Status == InboxStatus.Parked && !policy.Parks && !isUntold ? null : kept;
+        return kept.Status == InboxStatus.Parked && !policy.Parks && job.Record is not { IsHalfDone: true } ? null : kept;
     }
 }

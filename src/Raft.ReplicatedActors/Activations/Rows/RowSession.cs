@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
+using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Activations.Decisions;
@@ -29,6 +30,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 {
     /// <summary>The number of elements that one command can change.</summary>
     public const int MaxRows = 2_000_000;
+
+    /// <summary>The budget learns of elements in steps of this size.</summary>
+    private const int KeptStep = 256 << 10;
 
     private readonly StateCodec _codec = StateCodec.Of(scheduler.Catalog.Codec);
     private readonly RowOverlay _changes = new(actor?.Rows?.Overlay);
@@ -57,11 +61,27 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
 
     public ISet<string>? UnknownNames { get; set; }
 
+    /// <summary>About the memory of the elements that the code has read and may still have.</summary>
+    public long KeptBytes { get; private set; }
+
     public IEnumerable<ReadOnlyMemory<byte>> Written =>
         _changes.Rows.From("").Select(row => row.Value.Value.Memory).Where(element => !element.IsEmpty);
 
     public bool Has(CollectionHandle handle) =>
         _stamps.TryGetValue(handle.Id, out var stamps) && stamps.First <= handle.Stamp && handle.Stamp <= stamps.Last;
+
+    public bool TryKeep(long bytes)
+    {
+        var (before, after) = (KeptBytes / KeptStep, (KeptBytes + bytes) / KeptStep);
+        if (after != before && job?.TryHoldElements(after * KeptStep) == false) return false;
+        KeptBytes += bytes;
+        return true;
+    }
+
+    public Exception NoRoom() => new ActorDefinitionException(
+        $"{kind.Name}.{job!.Signature} holds {Readable.Bytes(KeptBytes)} of elements, and a heap of "
+        + $"{Readable.Bytes(job.Host.Heap.HeapBytes)} has no room for more now. Read fewer in one call, or give all nodes more "
+        + "memory.");
 
     public RowPage Read(KeyRange range, int count) => Read(range, count, _changes);
 
@@ -94,10 +114,10 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         return unknown;
     }
 
-    /// <summary>A collection within an element is a part of its row.</summary>
+    /// <summary>A collection within an element is a part of its row. What is computed is not, since it may vary.</summary>
     public ElementRow Encode<T>(T element, object? unknown)
     {
-        using var inline = RowScopes.Enter(this);
+        using var inline = RowScopes.EnterElement(this);
         if (KeepsChanges && !(_readers ??= []).ContainsKey(typeof(T))) _readers[typeof(T)] = ReaderOf<T>();
         var value = _heirs?.Write(element, unknown) ?? UnsafeByteOperations.UnsafeWrap(_codec.WriteState(element, unknown));
         return new ElementRow { Value = value, Shape = ShapeOf<T>().Id };
@@ -113,6 +133,8 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
         IsHashing = false;
         return hash;
     }
+
+    public bool HasComputed<T>() => ShapeOf<T>().Shape.Types?.Values.Any(type => type.Computed is not null) == true;
 
     public bool IsValue<T>() => _codec.GraphOf(typeof(T))!.IsValue;
 
@@ -169,9 +191,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
                 $"{kind.Name} would change {changes.Rows.Count} elements, and one command can change {MaxRows}; its state is "
                 + "unchanged. Spread the work over several commands.");
         if (found.Count == 0) return null;
-        return changes.Rows.Sum(row => (long)row.Value.Length + row.Name.Length) <= Changes.MaxBytes
-            ? changes
-            : throw Changes.TooLarge((ActorJob)job!);
+        return Changes.ProblemOf(job!, changes.Rows.Sum(row => (long)row.Value.Length + row.Name.Length)) is { } tooLarge
+            ? throw tooLarge
+            : changes;
     }
 
     /// <summary>Returns the collections that the actor's next handler sees, before these changes are applied.</summary>

@@ -166,7 +166,7 @@ internal sealed class Transaction(ActorJob root, string? key)
         foreach (var receiver in MessageOrder.ReceiversAfterCommit(job)) _lanes = _lanes.Add((job.Key, receiver));
         if (job.ChangesTimers) TimerJobs.Add(job);
         _bytes += job.Change.CalculateSize();
-        if (_bytes > Decisions.Changes.MaxBytes) _failure ??= Decisions.Changes.TooLarge(root).Message;
+        _failure ??= Decisions.Changes.ProblemOf(root, _bytes)?.Message;
         return job.Outcome;
     }
 

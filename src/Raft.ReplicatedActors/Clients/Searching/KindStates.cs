@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Raft.Actors.Formatting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
@@ -43,7 +45,7 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
         SearchStates search, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
-        var (pages, sign) = (PagesOf(search = Completed(search)), search.IsDescending ? -1 : 1);
+        var (pages, sign) = (PagesOf(search = Completed(search)), search.ReadsDown ? -1 : 1);
         var open = new PriorityQueue<Cursor, string>(Comparer<string>.Create((a, b) => sign * string.CompareOrdinal(a, b)));
 
         // A loop that raises the values which it has found would meet its actors again, and without an end.
@@ -51,16 +53,17 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
         var wanted = Math.Min(search.Limit > 0 ? search.Limit : FirstPage, MaxPage);
         var share = Math.Min(wanted, Math.Max(MinPage, 2 * wanted / router.Owners.Count()));
         await FetchAsync([SlotRange.All(router.Groups).ToSpan()], search.After, share).ConfigureAwait(false);
-        while (open.TryDequeue(out var cursor, out _))
+        for (TimeSpan? since = null; open.TryDequeue(out var cursor, out _);)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (cursor.Next == cursor.Page.States.Count)
             {
+                RequireProgress(search, since ??= router.Retry.Clock());
                 await FetchAsync(cursor.Page.Covered, cursor.Page.Rest, 4 * cursor.Limit).ConfigureAwait(false);
                 continue;
             }
 
-            var found = cursor.Page.States[cursor.Next];
+            (var found, since) = (cursor.Page.States[cursor.Next], null);
             if (seen?.Count == MaxRemembered)
                 throw new ActorRefusedException($"An enumeration by an index ends at {MaxRemembered} actors: use PageAsync.");
             if (seen?.Add(XxHash128.HashToUInt128(MemoryMarshal.AsBytes(found.Name.AsSpan()))) != false)
@@ -85,22 +88,25 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
         }
     }
 
-    public async Task<long> CountAsync(SearchStates search, CancellationToken cancellationToken)
+    public async Task<SearchTotals> TotalAsync(SearchStates search, SearchMode mode, CancellationToken cancellationToken)
     {
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
-        var (pages, count) = (PagesOf(search = Completed(search)), 0L);
+        var (pages, totals) = (PagesOf(search = Completed(search)), default(SearchTotals));
         var open = new Queue<(IEnumerable<SlotSpan> Slots, string After)>([([SlotRange.All(router.Groups).ToSpan()], "")]);
-        while (open.TryDequeue(out var next))
+        for (TimeSpan? since = null; open.TryDequeue(out var next);)
         {
-            (search.Mode, search.After) = (SearchMode.Count, next.After);
+            if (next.After.Length > 0) RequireProgress(search, since ??= router.Retry.Clock());
+            (search.Mode, search.After) = (mode, next.After);
             foreach (var page in await pages.CoverAsync(search, next.Slots, cancellationToken).ConfigureAwait(false))
             {
-                (count, search.IndexId) = (count + page.Count, page.IndexId);
+                var sum = page.Sum.Length == 0 ? 0 : decimal.Parse(page.Sum, CultureInfo.InvariantCulture);
+                totals = new(totals.Count + page.Count, totals.Sum + sum, totals.RealSum + page.RealSum);
+                (search.IndexId, since) = (page.IndexId, page.Count > 0 ? null : since);
                 if (page.Rest.Length > 0) open.Enqueue((page.Covered, page.Rest));
             }
         }
 
-        return count;
+        return totals;
     }
 
     /// <summary>Gets one page of one group.</summary>
@@ -142,6 +148,15 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
 
     private static ShapeHistory HistoryOf(StatePage page) => Histories.GetValue(
         page, static one => new(one.Shapes.ToImmutableDictionary(shape => shape.Id, shape => new NamedShape(shape))));
+
+    /// <summary>A search by a prefix and an index passes over the actors of all other prefixes.</summary>
+    private void RequireProgress(SearchStates search, TimeSpan since)
+    {
+        if (search is { Prefix.Length: > 0, Index.Length: > 0 } && router.Retry.Clock() - since > router.Retry.Timeout)
+            throw new ActorRefusedException(
+                $"The search of {Kind} has passed only other prefixes for {Readable.Duration(router.Retry.Timeout)}: keep the "
+                + $"prefix in the state, index the tuple (prefix, {search.Index}), and search it with For.");
+    }
 
     private SearchStates Completed(SearchStates search) =>
         new(search) { Kind = Kind, Shape = Shape, NeedsMigration = NeedsMigration };

@@ -37,6 +37,8 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
         {
             var page = StatePage.Parser.ParseFrom((await ask(query, stop).ConfigureAwait(false)).Span);
             if (page.Part is { } first) page = await JoinAsync(group, first, stop).ConfigureAwait(false);
+            if (search.NeedsHeed && !page.HasHeeded && page.Unready.Length == 0)
+                page = new StatePage { Unready = $"The leader of group {group} runs a release without this kind of search." };
             if (page.Invalid.Length > 0) throw new ArgumentException(page.Invalid);
             if (page.Cause.Length > 0) throw new ActorFailedException(page.Blocked, new ActorFailedException(page.Cause));
             if (page.Blocked.Length > 0) throw new ActorFailedException(page.Blocked);

@@ -31,19 +31,21 @@ internal sealed class CollectionRows(StateTables tables, GroupShapes shapes)
 
     public IEnumerable<ElementRow> In(KeyRange range) => _rows.In(range).Select(static row => row.Value.Row);
 
-    /// <summary>Returns the first rows of a range, as they are under some overlays.</summary>
+    /// <summary>Returns the first rows of a range in its direction, as they are under some overlays.</summary>
     public RowPage Read(KeyRange range, int count, RowOverlay? newest)
     {
         var found = new SortedDictionary<string, ElementRow>(StringComparer.Ordinal);
         for (var overlay = newest; overlay is not null; overlay = overlay.Older)
         {
             if (overlay.Rows.Count == 0) continue;
-            range = Take(overlay.Rows.From(range.First).Select(row => row.Value), range, count, found);
+            var rows = range.IsDescending ? overlay.Rows.Before(range.End) : overlay.Rows.From(range.First);
+            range = Take(rows.Select(row => row.Value), range, count, found);
         }
 
         if (range.End != range.First + '\0') range = Take(In(range with { LikelyRows = count }), range, count, found);
         else if (found.Count == 0 && _rows.Find(range.First) is { } only) found.Add(range.First, only.Row);
-        return new RowPage(range, [.. found.Values.Where(row => !row.Value.IsEmpty && range.Reaches(row.Key))]);
+        ElementRow[] inRange = [.. found.Values.Where(row => !row.Value.IsEmpty && range.Reaches(row.Key))];
+        return new RowPage(range with { IsDescending = false }, inRange);
     }
 
     /// <summary>Changes the rows of an actor, and drops the collections that it no longer has.</summary>
@@ -110,7 +112,8 @@ internal sealed class CollectionRows(StateTables tables, GroupShapes shapes)
         foreach (var row in rows.TakeWhile(row => range.Reaches(row.Key)))
         {
             found.TryAdd(row.Key, row);
-            if (--count == 0 || (bytes += row.Value.Length) >= PageBytes) return range with { End = row.Key + '\0' };
+            if (--count == 0 || (bytes += row.Value.Length) >= PageBytes)
+                return range.IsDescending ? range with { First = row.Key } : range with { End = row.Key + '\0' };
         }
 
         return range;

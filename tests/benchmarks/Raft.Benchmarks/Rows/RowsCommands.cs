@@ -55,6 +55,32 @@ internal static class RowsCommands
                 size => RowsCluster.Of($"{size:#,0} elements", RowsKind.List, size, memory: parsed.GetValue(memory))));
     }
 
+    /// <summary>Creates <c>list-page</c>.</summary>
+    public static Command Page()
+    {
+        var sizes = NumbersOption.Create("--sizes", "Numbers of elements or actors", MaxSize, 1_000_000, 10_000);
+        (string Name, RowsKind Kind)[] systems =
+            [("list", RowsKind.Newest), ("dictionary", RowsKind.NewestByKey), ("two values", RowsKind.TwoValues)];
+        return Compare(
+            new Command("list-page", "The newest 20 of a list and a dictionary, and 20 actors with one of two values.") { sizes },
+            warmupSeconds: 10,
+            _ => [new(Load.Reads, 1)],
+            parsed => systems.SelectMany(
+                _ => parsed.GetValue(sizes)!, (one, size) => RowsCluster.Of($"{one.Name}, {size:#,0}", one.Kind, size)));
+    }
+
+    /// <summary>Creates <c>limits</c>.</summary>
+    public static Command Limits()
+    {
+        var memory = NumberOption.Create("--memory", "The limit of the process in MiB, which needs root.", 512, 0, 1_000_000);
+        return Compare(
+            new Command("limits", "Loads at the limits of actors. It fails if the node runs out of memory.") { memory },
+            warmupSeconds: 1,
+            _ => [new(Load.Reads, 1)],
+            parsed => [RowsCluster.Of("after the loads", RowsKind.Limits, size: 0, memory: parsed.GetValue(memory))],
+            rounds: 1);
+    }
+
     /// <summary>Creates <c>archive-writes</c>.</summary>
     public static Command ArchiveWrites()
     {

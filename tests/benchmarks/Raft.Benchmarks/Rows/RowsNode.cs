@@ -27,6 +27,10 @@ internal enum RowsKind
     List,
     Counters,
     ArchivedCounters,
+    Newest,
+    NewestByKey,
+    TwoValues,
+    Limits,
 }
 
 /// <summary><c>rows-node</c>: a <see cref="Worker"/> with a <see cref="Workload"/>, in a service that calls UseRaft.</summary>
@@ -57,7 +61,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
     public static Command Create()
     {
         var (kind, data) = (new Argument<RowsKind>("kind"), new Argument<string>("data"));
-        var command = new Command(Name, "A process of 'index-*', 'stored-list' or 'archive-writes'.") { kind, data };
+        var command = new Command(Name, "A process of the benchmarks of rows.") { kind, data };
         command.Hidden = true;
         command.SetAction((parsed, _) => Worker.ServeAsync(
             (_, _) => throw Worker.NoOrder(Worker.Run), new RowsNode(parsed.GetValue(kind), parsed.GetValue(data)!).ObeyAsync));
@@ -99,6 +103,8 @@ internal sealed class RowsNode(RowsKind kind, string data)
             RowsKind.Top => new TopOfActors(actors, size),
             RowsKind.List => new ListEnd(actors.Get<IRoom>("room"), size),
             RowsKind.Counters or RowsKind.ArchivedCounters => new CounterWrites(actors, size),
+            RowsKind.Newest or RowsKind.NewestByKey or RowsKind.TwoValues => new ListPage(actors, kind, size),
+            RowsKind.Limits => new AtLimits(actors),
             _ => new OrderWrites(actors, size, hasIndexes: kind == RowsKind.IndexedWrites),
         };
     }
@@ -109,6 +115,7 @@ internal sealed class RowsNode(RowsKind kind, string data)
         RowsKind.PlainWrites => actors.Add<PlainOrder>(),
         RowsKind.ProjectedWrites => actors.Add<PlainOrder>().Project<PlainOrder, OrderState>("idle", _ => _projection),
         RowsKind.Counters or RowsKind.ArchivedCounters => actors.Add<TypedCounter>(),
+        >= RowsKind.Newest => actors.Add<Desk>(),
         _ => actors.Add<IndexedOrder>(),
     };
 

@@ -80,6 +80,38 @@ public sealed class MemoryTests
         Assert.Equal(HttpStatusCode.OK, last.StatusCode);
     }
 
+    [Fact]
+    public async Task A_node_in_a_small_container_serves_watchers_and_a_storm_of_the_largest_values()
+    {
+        const int Watchers = 500, Requests = 2000, ContainerHeap = 384;
+        using var data = new TempFolder();
+        var port = RaftProcess.FreePorts(2);
+        using var http = new HttpClient { Timeout = Patience, BaseAddress = new Uri($"http://127.0.0.1:{port}/api/") };
+        await using var node = await StartAsync(data, port, ContainerHeap, store: "auto");
+        var value = new byte[Value];
+        async Task<HttpStatusCode> SendAsync(HttpMethod method, string key)
+        {
+            using var request = new HttpRequestMessage(method, $"kv/{key}");
+            if (method == HttpMethod.Put) request.Content = new ByteArrayContent(value);
+            using var answer = await http.SendAsync(request);
+            return answer.StatusCode;
+        }
+
+        await Eventually.GetAsync(() => SendAsync(HttpMethod.Put, "first"), status => status == HttpStatusCode.OK);
+        var streams = await Task.WhenAll(Enumerable.Range(0, Watchers).Select(_ => http.GetStreamAsync("changes?key=config")));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "config"));
+        var puts = await Task.WhenAll(Enumerable.Range(0, Requests).Select(key => SendAsync(HttpMethod.Put, $"{key}")));
+        var reads = await Task.WhenAll(Enumerable.Range(0, Requests).Select(_ => SendAsync(HttpMethod.Get, "first")));
+
+        foreach (var stream in streams)
+        {
+            await using (stream) await stream.ReadExactlyAsync(new byte[Value]);
+        }
+
+        Assert.Empty(puts.Union(reads).Except([HttpStatusCode.OK, HttpStatusCode.TooManyRequests]));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "last"));
+    }
+
     /// <param name="data">The folder of the journal.</param>
     /// <param name="port">The port of HTTP; the next one is that of Akka.Remote.</param>
     /// <param name="heapLimit">The limit of the heap in MiB.</param>

@@ -117,7 +117,7 @@ public abstract partial class RaftScenario
         _supervisor = Sys.ActorOf(RaftNodeSupervisor.Props(
             checkedSettings,
             current => Props.Create(() => new RaftNode(
-                current, peers, NewMachine, changes, random, _telemetry, new SharedByNodes(), null))));
+                current, peers, NewMachine, changes, random, _telemetry, new(HeapBudget.Ample), null))));
     }
 
     /// <summary>What the node knows of the releases of its peers; null if they run this one.</summary>

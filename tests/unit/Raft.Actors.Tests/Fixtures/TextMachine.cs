@@ -17,6 +17,9 @@ internal sealed class TextMachine : IStateMachine
     /// <summary>A command at which the state is lost.</summary>
     public const string Lose = "lose";
 
+    /// <summary>The command at which memory runs out.</summary>
+    public const string Exhaust = "exhaust";
+
     /// <summary>A command after which snapshots fail.</summary>
     public const string Unwritable = "unwritable";
 
@@ -65,6 +68,7 @@ internal sealed class TextMachine : IStateMachine
         var text = Text(command);
         if (text == Boom) throw new InvalidOperationException("The command went boom.");
         if (text == Lose) throw new StateLostException("The state is lost.");
+        if (text == Exhaust) throw new InsufficientMemoryException();
         if (text == Wait) AwaitGoOn();
         if (text == Withdraw) context.Withdraw(_emitted);
         else if (text.StartsWith(EmitLater, StringComparison.Ordinal))

@@ -154,6 +154,34 @@ public sealed class StoredCollectionTests
         Assert.Equal(Enumerable.Range(10, 20), list["$last"]!.AsArray().Select(item => (int)item!["Value"]!));
     }
 
+    [Fact]
+    public void A_loop_over_the_reverse_of_a_collection_may_change_it()
+    {
+        Fill(6);
+        _things.Change("a", state => state.List.ToList().ForEach(item => state.Map[item.Value] = 0));
+
+        _things.Change("a", state =>
+        {
+            foreach (var item in state.List.Reverse().Where(item => item.Value % 2 == 0)) state.List.Insert(0, new Item { Value = item.Value });
+            foreach (var (key, _) in state.Map.Reverse().Take(2)) state.Map[-key] = 0;
+        });
+
+        Assert.Equal("[0,2,4,0,1,2,3,4,5]", _things.Read("a", state => state.List.Select(item => item.Value)));
+        Assert.Equal("[-5,-4,0,1,2,3,4,5]", _things.Read("a", state => state.Map.Keys));
+    }
+
+    [Fact]
+    public void An_element_that_was_only_read_is_not_written_although_a_computed_member_varies()
+    {
+        var things = new Things<StoredBoard>();
+        things.Change("a", board => board.Posts.AddRange(Enumerable.Range(0, 100).Select(_ => new Post())));
+
+        things.Change("a", board => board.Posts.ToList()[50].Votes++);
+
+        var decision = Entries.ParseCommand(things.Bank.Node.Log[^1].Command)!.Decision;
+        Assert.Equal("""{"Votes":1}""", Assert.Single(decision.Changes[0].Rows.Rows).Value.ToStringUtf8());
+    }
+
     private static void AssertEqual(Model model, Rows state)
     {
         Assert.Equal(model.List, state.List.Select(item => item.Value).ToList());
@@ -161,6 +189,10 @@ public sealed class StoredCollectionTests
         Assert.Equal(model.Map.ToList(), state.Map.ToList());
         Assert.Equal(model.Map.Where(entry => entry.Key >= 5), state.Map.From(5).ToList());
         Assert.Equal(model.Queue.ToList(), state.Queue.ToList());
+        Assert.Equal(Enumerable.Reverse(model.List), state.List.Reverse().Select(item => item.Value).ToList());
+        Assert.Equal(model.Map.Reverse(), state.Map.Reverse().ToList());
+        Assert.Equal(model.Map.Reverse().Where(entry => entry.Key <= 5), state.Map.Reverse(5).ToList());
+        Assert.Equal(model.Map.TakeLast(3), state.Map.TakeLast(3).ToList());
     }
 
     private static void Step(Random random, Rows state, Model model)
@@ -189,6 +221,17 @@ public sealed class StoredCollectionTests
 
     private void Fill(int count) =>
         _things.Change("a", state => state.List.AddRange(Enumerable.Range(0, count).Select(value => new Item { Value = value })));
+
+    internal sealed class Post
+    {
+        public int Votes { get; set; }
+        public string Age => $"{Votes} {Guid.NewGuid()}";
+    }
+
+    internal sealed class StoredBoard
+    {
+        public StoredList<Post> Posts { get; } = [];
+    }
 
     internal sealed class Item
     {

@@ -1,4 +1,5 @@
 using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Inspection;
 using Xunit;
@@ -84,6 +85,99 @@ public sealed class ParkingTests : WorkerTests
 
         Assert.Equal((10, 10), (CountOf("payer"), CountOf("payee")));
         Assert.Empty(Failed());
+    }
+
+    [Fact]
+    public void A_callee_that_has_failed_half_done_is_parked_if_its_caller_goes_on()
+    {
+        var inner = new Work(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("payer").AskAsync(new Add(10));
+            return _runs++ == 0 ? throw new IOException() : $"{await context.Get<Worker>("payee").AskAsync(new Add(10))}";
+        }));
+
+        Now(WorkAsync("ann", async (_, context) => $"{await Task.WhenAny(context.Get<Worker>("bob").AskAsync(inner))}"));
+        var parked = Assert.Single(Failed());
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "bob", parked.Id));
+
+        Assert.Contains("Worker/ann has gone on without it", parked.Error);
+        Assert.Equal(["""Add {"Count":10} to Worker/payer: done"""], parked.Steps);
+        Assert.Equal((10, 10, 0), (CountOf("payer"), CountOf("payee"), Failed().Count));
+    }
+
+    [Fact]
+    public async Task A_callee_that_fails_half_done_after_its_caller_was_parked_is_listed_when_that_is_discarded()
+    {
+        var slow = new TaskCompletionSource();
+        var inner = new Work(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("payer").AskAsync(new Add(10));
+            await Gate.Task;
+            throw new IOException();
+        }));
+        _ = WorkAsync("ann", async (_, context) =>
+        {
+            await slow.Task;
+            return await context.Get<Worker>("bob").AskAsync(inner);
+        });
+        for (var second = 0; second < 35; second++)
+        {
+            if (second == 20) slow.SetResult();
+            if (second == 25) Bank.Obstacle = () => new RaftUnavailableException("The caller is cut off.");
+            Pass(TimeSpan.FromSeconds(1));
+        }
+
+        Bank.Obstacle = null;
+        OpenGate();
+        Now(Bank.Inspector.Messages.DiscardAsync("Worker", "ann", Assert.Single(Failed()).Id));
+        await Bank.DeliverAsync();
+
+        Assert.Equal("bob", Assert.Single(Failed()).Name);
+    }
+
+    [Fact]
+    public void A_repeated_key_gets_the_answer_of_a_command_that_the_operator_has_had_finished()
+    {
+        var work = new Work(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("payer").AskAsync(new Add(10));
+            await Gate.Task;
+            return _runs++ == 0 ? throw new IOException() : "paid";
+        }));
+        Bank.RemembersKeys = true;
+        _ = Get("ann").AskAsync(work, new IdempotencyKey("key"));
+        Bank.Obstacle = () => new RaftUnavailableException("The caller is cut off.");
+        OpenGate();
+        Bank.Obstacle = null;
+
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", Assert.Single(Failed()).Id));
+
+        Assert.Equal(("paid", 10), (Now(Get("ann").AskAsync(work, new IdempotencyKey("key"))), CountOf("payer")));
+    }
+
+    [Fact]
+    public void A_retry_that_leaves_out_a_stored_Once_is_parked()
+    {
+        Send(async (_, context) =>
+        {
+            await context.Once($"charge {++_runs}", () => 1);
+            return _runs == 1 ? throw new IOException() : "";
+        });
+
+        Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Contains("""where its earlier run used Context.Once("charge 1").""", Assert.Single(Failed()).Error);
+    }
+
+    [Fact]
+    public void A_refused_command_on_which_nothing_rests_is_sent_again_when_its_message_is_resent()
+    {
+        Send(async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(-5))}");
+        Now(Get("bob").AskAsync(new Add(8)));
+
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", Assert.Single(Failed()).Id));
+
+        Assert.Equal((3, 0), (CountOf("bob"), Failed().Count));
     }
 
     [Fact]

@@ -34,6 +34,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     private readonly GroupCount _count;
     private readonly ActorHost _host;
     private readonly FakeNode? _node;
+    private readonly Dictionary<IdempotencyKey, Task<Applied<ReadOnlyMemory<byte>>>> _answers = [];
     private long _index;
 
     public Bank(
@@ -44,7 +45,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         IServiceCollection? services = null,
         IActorFilter? filter = null,
         bool notesAttempts = false,
-        Bank[]? groups = null)
+        Bank[]? groups = null,
+        HeapBudget? heap = null)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -70,6 +72,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Filters = filter is null ? ActorFilters.None : new(() => [filter], () => ((ActorClient)Actors!).OfHandlers),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
+            Heap = heap ?? HeapBudget.Ample,
             Report = Reports.Add,
             Log = this,
             AreSlotsRepaired = _ => AreSlotsRepaired,
@@ -123,6 +126,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     /// <summary>The newest command that had a key.</summary>
     public ReadOnlyMemory<byte> LastKeyed { get; private set; }
+
+    /// <summary>Whether a repeated key gets its first answer, as it does from a real group.</summary>
+    public bool RemembersKeys { get; set; }
 
     public int Upgrades { get; private set; }
 
@@ -235,8 +241,13 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         ProposeAsync(command, cancellationToken);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken) =>
-        Propose(LastKeyed = command, metadata.Bytes);
+        ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken)
+    {
+        if (!RemembersKeys) return Propose(LastKeyed = command, metadata.Bytes);
+        if (_answers.TryGetValue(key, out var first)) return first;
+        Node.NextHasKey = true;
+        return _answers[key] = Propose(LastKeyed = command, metadata.Bytes);
+    }
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Search;
 using Raft.ReplicatedActors.Storage;
@@ -34,7 +35,7 @@ internal sealed class Things<TState>
 {
     private readonly List<Func<object, ActorContext, object?>> _scripts = [];
 
-    public Things(int groups = 1, Action<ReplicatedActorsOptions>? configure = null)
+    public Things(int groups = 1, Action<ReplicatedActorsOptions>? configure = null, HeapBudget? heap = null)
     {
         void Configure(ReplicatedActorsOptions actors)
         {
@@ -46,7 +47,7 @@ internal sealed class Things<TState>
         for (var group = 0; group < groups; group++)
         {
             var services = new ServiceCollection().AddSingleton(new Scripts(script => _scripts[script]));
-            (Groups[group] = new Bank(Configure, decides: true, services: services, groups: Groups)).Dispose();
+            (Groups[group] = new Bank(Configure, decides: true, services: services, groups: Groups, heap: heap)).Dispose();
         }
     }
 

@@ -180,7 +180,8 @@ public sealed class IndexDeployTests
         var former = _first.Bank.Catalog;
         var states = new KindStates(Routers.Of(next.Groups), former.Shapes.StatesOf(former.Find("Thing")!));
 
-        await Assert.ThrowsAsync<RaftUnavailableException>(() => states.CountAsync(new() { Index = "Tenths" }, default));
+        await Assert.ThrowsAsync<RaftUnavailableException>(
+            () => states.TotalAsync(new() { Index = "Tenths" }, SearchMode.Count, default));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class ProposalQueueTests
     private static readonly LeaderTelemetry Telemetry =
         new(new NodeTelemetry(new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock()));
 
-    private readonly PendingBytes _pending = new();
+    private readonly PendingBytes _pending = new(HeapBudget.Ample);
     private readonly RecordingRef _self = new("self");
     private readonly RecordingRef _ann = new("ann");
     private readonly RecordingRef _bob = new("bob");
@@ -39,6 +39,20 @@ public sealed class ProposalQueueTests
         Assert.All([1L, 2, 3], id => Assert.True(leader.TryEnqueue(Proposal(id), _ann)));
 
         Assert.False(leader.TryEnqueue(Proposal(4), _ann));
+    }
+
+    [Fact]
+    public void Commands_keep_a_quarter_of_a_budget_that_others_have_filled()
+    {
+        var heap = new HeapBudget(heapBytes: 3 * 4000);
+        var pending = new PendingBytes(heap);
+        heap.Add(HeapHolder.Bodies, heap.Max);
+
+        Assert.Equal([true, true, false], Enumerable.Range(0, 3).Select(_ => pending.TryAdd(100, max: 10_000)));
+        heap.Add(HeapHolder.Bodies, -heap.Max);
+
+        Assert.True(pending.TryAdd(100, max: 10_000));
+        Assert.Equal(new LimitUse(LimitNames.MemoryOfCommands, 1200, 4000), heap.Limits.ElementAt((int)HeapHolder.Commands));
     }
 
     [Fact]

@@ -34,6 +34,21 @@ public sealed class StateMachineFailureTests : RaftScenario
         StaysDown(HaltReason());
     }
 
+    [Fact]
+    public void A_node_whose_state_machine_runs_out_of_memory_starts_again()
+    {
+        Node(log: [Entry(1, 1, TextMachine.Exhaust)]);
+        N2.Heartbeats(term: 2, previous: (1, 1));
+        N2.ExpectsAccepted(match: 1);
+        N2.Heartbeats(term: 2, previous: (1, 1), commit: 1);
+        NodeStops();
+        N2.ExpectsAccepted(match: 1);
+
+        Advance(RestartPause);
+
+        Assert.Equal(1, Status().LastLogIndex.Value);
+    }
+
     /// <summary>Each start builds the whole state again, although the journal works.</summary>
     [Fact]
     public void The_pause_before_a_restart_doubles_while_the_state_is_lost_again_and_again()

@@ -1,0 +1,128 @@
+using Raft.Actors.Formatting;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.ReplicatedActors.Activations.Handlers;
+
+/// <summary>
+/// What one replica holds of its process's budget, and the calls that wait for some. It gives all back when the replica stops.
+/// Any thread may hold bytes; the rest is used on the turn.
+/// </summary>
+/// <param name="budget">The budget of the process.</param>
+/// <param name="turns">The state machine's turns.</param>
+internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
+{
+    /// <summary>About how many times larger an object is than its JSON.</summary>
+    public const long ObjectPerByte = 3;
+
+    /// <summary>A holder that has this many bytes gets no more.</summary>
+    private const long Closed = -1;
+
+    /// <summary>How often those that wait look whether others in the process have made room.</summary>
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly Lock _lock = new();
+    private readonly long[] _held = new long[Enum.GetValues<HeapHolder>().Length];
+    private readonly Queue<(long Bytes, Action Retry)> _awaited = new();
+    private readonly Queue<(long Bytes, Action Retry)> _others = new();
+    private IDisposable? _timer;
+    private bool _isServing;
+    private bool _isListening;
+    private int _isShedding;
+    private bool _isStopped;
+
+    /// <summary>Asks for idle objects to go, until this share of their bytes is left.</summary>
+    public event Action<double>? Short;
+
+    public HeapBudget Budget => budget;
+
+    /// <summary>Returns a limit for one value as the heap lowers it, and words for it.</summary>
+    /// <param name="bytes">The limit.</param>
+    /// <param name="name">The words for it as it is.</param>
+    public (long Bytes, string Text) Lowered(long bytes, string name) => bytes <= budget.MaxValueBytes
+        ? (bytes, name)
+        : (budget.MaxValueBytes, $"the {Readable.Bytes(budget.MaxValueBytes)} that a heap of {Readable.Bytes(budget.HeapBytes)} "
+            + "can take");
+
+    /// <summary>Changes what a holder has, unless it needs more than there is.</summary>
+    /// <param name="held">What it has.</param>
+    /// <param name="bytes">What it needs.</param>
+    /// <param name="isAwaited">Whether admitted work waits for it.</param>
+    /// <param name="holder">Its kind.</param>
+    public bool TryHold(ref long held, long bytes, bool isAwaited, HeapHolder holder = HeapHolder.Handlers)
+    {
+        if (bytes > held && held != Closed && !budget.HasRoom(holder, bytes - held, isAwaited)) return false;
+        Hold(ref held, bytes, holder);
+        return true;
+    }
+
+    /// <summary>Changes what a holder has, whatever there is.</summary>
+    public void Hold(ref long held, long bytes, HeapHolder holder = HeapHolder.Handlers)
+    {
+        if (bytes == held) return;
+        lock (_lock)
+        {
+            if (_isStopped || held == Closed) return;
+            (var growth, held) = (Math.Max(bytes, 0) - held, bytes);
+            if (holder == HeapHolder.IdleActors && !_isListening) budget.Short += OnShort;
+            _isListening |= holder == HeapHolder.IdleActors;
+            _held[(int)holder] += growth;
+            budget.Add(holder, growth);
+            if (growth >= 0 || _isServing || _awaited.Count + _others.Count == 0) return;
+            _isServing = true;
+        }
+
+        turns.Post(Serve);
+    }
+
+    /// <summary>Takes back what a handler has, although it may still run and ask for more.</summary>
+    public void Close(ref long held) => Hold(ref held, Closed);
+
+    /// <summary>Has a call try again when there may be room for it.</summary>
+    public void Wait(long bytes, bool isAwaited, Action retry)
+    {
+        (isAwaited ? _awaited : _others).Enqueue((bytes, retry));
+        _timer ??= turns.Schedule(LookInterval, Look);
+    }
+
+    public void Stop()
+    {
+        _timer?.Dispose();
+        budget.Short -= OnShort;
+        lock (_lock)
+        {
+            foreach (var holder in _isStopped ? [] : Enum.GetValues<HeapHolder>()) budget.Add(holder, -_held[(int)holder]);
+            _isStopped = true;
+        }
+    }
+
+    private void Look()
+    {
+        _timer = null;
+        Serve();
+        if (_awaited.Count + _others.Count > 0) _timer ??= turns.Schedule(LookInterval, Look);
+    }
+
+    private void Serve()
+    {
+        lock (_lock) _isServing = false;
+        Serve(_awaited, isAwaited: true);
+        Serve(_others, isAwaited: false);
+    }
+
+    private void Serve(Queue<(long Bytes, Action Retry)> waiting, bool isAwaited)
+    {
+        for (var left = waiting.Count; left > 0 && budget.HasRoom(HeapHolder.Handlers, waiting.Peek().Bytes, isAwaited); left--)
+            waiting.Dequeue().Retry();
+    }
+
+    private void OnShort(double share)
+    {
+        if (_held[(int)HeapHolder.IdleActors] == 0 || Interlocked.Exchange(ref _isShedding, 1) == 1) return;
+        turns.Post(() =>
+        {
+            Volatile.Write(ref _isShedding, 0);
+            Short?.Invoke(share);
+        });
+    }
+}

@@ -1,0 +1,144 @@
+using System.Globalization;
+using System.Numerics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
+using Raft.ReplicatedActors.Ordering;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Inspection;
+
+/// <summary>
+/// Respells what databases and other programs export, so that every machine reads the same values, and refuses a value that its
+/// member would change. All other bytes stay, because white space can carry a comparer.
+/// </summary>
+internal sealed partial class ImportedJson
+{
+    private const int TickDigits = 7;
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+
+    private readonly ReadOnlyMemory<byte> _given;
+    private readonly List<byte> _respelt = [];
+    private int _copied;
+
+    private ImportedJson(ReadOnlyMemory<byte> given) => _given = given;
+
+    /// <exception cref="FormatException">A value can't be stored as it is.</exception>
+    public static ReadOnlyMemory<byte> Respell(ReadOnlyMemory<byte> state, StoredType type, JsonDocumentOptions options)
+    {
+        using var json = JsonDocument.Parse(state, options);
+        var own = new ImportedJson(state);
+        own.Visit(json.RootElement, type, "The state", property: null);
+        return own._copied == 0 ? state : (byte[])[.. own._respelt, .. state.Span[own._copied..]];
+    }
+
+    [GeneratedRegex(@"^([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[T ]([0-9]{2}:[0-9]{2})(:[0-9]{2}(?:\.([0-9]+))?)?"
+        + @" ?(?:(Z|UTC)|([+-][0-9]{2}):?([0-9]{2})?)?)?\z")]
+    private static partial Regex Date();
+
+    /// <summary>A date without an offset counts as UTC, as in a search. A <see cref="DateTime"/> stays without a kind.</summary>
+    private static string DateOf(string text, Type type, string label, bool isKey = false)
+    {
+        var parts = Date().Match(text).Groups;
+        string Or(int part, string otherwise) => parts[part].Success ? parts[part].Value : otherwise;
+        var iso = $"{parts[1]}T{Or(2, "00:00")}{Or(3, ":00")}{Or(6, "+00")}:{Or(7, "00")}";
+        if (!parts[0].Success || !DateTimeOffset.TryParse(iso, Invariant, DateTimeStyles.None, out var date))
+            throw new FormatException($"{label} needs a date such as 2027-01-31T14:05:00Z.");
+        if (parts[4].Value.TrimEnd('0').Length > TickDigits)
+            throw new FormatException($"{label} can keep {TickDigits} digits of a second: round the date.");
+        if (type == typeof(DateTimeOffset)) return date.ToString("O", Invariant);
+        if (isKey && date.Offset != TimeSpan.Zero)
+            throw new FormatException($"A key of {label} has an offset, which a DateTime can't keep: write it in UTC, with Z.");
+        return (parts[5].Success || parts[6].Success ? date.UtcDateTime : date.DateTime).ToString("O", Invariant);
+    }
+
+    /// <summary>A program that prints a number with needless digits, as in 0.10000000000000001, means the same.</summary>
+    private static bool Keeps<T>(JsonElement given)
+        where T : struct, INumber<T>
+    {
+        var text = given.GetRawText();
+        var digits = string.Concat(text.Split('e', 'E')[0].Where(char.IsAsciiDigit)).Trim('0').Length;
+        return T.TryParse(text, NumberStyles.Float, Invariant, out var value) && T.IsFinite(value)
+            && (JsonElement.DeepEquals(given, JsonElement.Parse(value.ToString(format: null, Invariant)))
+                || JsonElement.DeepEquals(given, JsonElement.Parse(value.ToString($"e{Math.Max(digits, 1) - 1}", Invariant))));
+    }
+
+    /// <summary>Whether no handler could put an object in the place of null.</summary>
+    private static bool IsFixed(JsonPropertyInfo property) => property.AssociatedParameter is null
+        && Fields.Behind(property) is { IsInitOnly: true, FieldType.IsValueType: false } field
+        && property.AttributeProvider is not PropertyInfo { SetMethod: not null }
+        && new NullabilityInfoContext().Create(field).ReadState != NullabilityState.Nullable;
+
+    private void Visit(JsonElement value, StoredType declared, string label, JsonPropertyInfo? property)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        var type = declared.Of(value);
+        if (type.Converter is not null) return;
+        switch ((value = Reading.Unwrapped(value)).ValueKind)
+        {
+            case JsonValueKind.Null when type.Element is not null && property is not null && IsFixed(property):
+                var empty = type.Key is not null || (type.HasRows && type.Type.GenericTypeArguments.Length == 2) ? "{}" : "[]";
+                throw new FormatException($"{label} has no setter, so it can't be null: write {empty}, or leave it out.");
+            case JsonValueKind.Array when type.Element is { } element:
+                foreach (var item in value.EnumerateArray()) Visit(item, element, label, property: null);
+                break;
+            case JsonValueKind.Object when type.Element is { } element: VisitEntries(value, type, element, label); break;
+            case JsonValueKind.Object: VisitMembers(value, type); break;
+            case JsonValueKind.String when type.Type == typeof(DateTime) || type.Type == typeof(DateTimeOffset):
+                Replace(JsonMarshal.GetRawUtf8Value(value), $"\"{DateOf(value.GetString()!, type.Type, label)}\"");
+                break;
+            case JsonValueKind.String when type.Type.IsEnum: VisitEnum(value, type, label, property); break;
+            case JsonValueKind.Number when (type.Type == typeof(double) && !Keeps<double>(value))
+                || (type.Type == typeof(float) && !Keeps<float>(value))
+                || (type.Type == typeof(decimal) && !Keeps<decimal>(value)):
+                throw new FormatException($"{label} can't keep all digits of its number: round it, or use a wider type.");
+            default: break;
+        }
+    }
+
+    private void VisitMembers(JsonElement value, StoredType type)
+    {
+        var names = type.Json.Options.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        foreach (var member in value.EnumerateObject())
+        {
+            var property = type.Json.Properties.FirstOrDefault(one => one.Get is not null && one.Name.Equals(member.Name, names));
+            if (property is not null && new StoredMember(property, type.Contracts).Type is { } inner)
+                Visit(member.Value, inner, $"{StoredName.Of(type.Type).Local}.{property.Name}", property);
+        }
+    }
+
+    /// <summary>A stored dictionary keeps the time of day of a key with an offset in every time zone.</summary>
+    private void VisitEntries(JsonElement value, StoredType type, StoredType element, string label)
+    {
+        var keys = type.Json.KeyType ?? type.Type.GenericTypeArguments.FirstOrDefault();
+        var hasDates = keys == typeof(DateTimeOffset) || (keys == typeof(DateTime) && !type.HasRows);
+        foreach (var entry in value.EnumerateObject().Where(entry => entry.Name is not ("$id" or "$ref")))
+        {
+            if (hasDates) Replace(JsonMarshal.GetRawUtf8PropertyName(entry), DateOf(entry.Name, keys!, label, isKey: true));
+            Visit(entry.Value, element, label, property: null);
+        }
+    }
+
+    private void VisitEnum(JsonElement value, StoredType type, string label, JsonPropertyInfo? property)
+    {
+        var options = type.Contracts.WritingWith(property?.CustomConverter);
+        var any = Enum.GetValues(type.Type) is { Length: > 0 } all ? all.GetValue(0) : null;
+        if (JsonSerializer.SerializeToElement(any, options).ValueKind != JsonValueKind.Number) return;
+        var order = OrderedType.Of(type.Type)!;
+        var member = order.Parse(value.GetString()!) ?? throw new FormatException($"{label} needs {order.Expected}.");
+        Replace(JsonMarshal.GetRawUtf8Value(value), ((Enum)member).ToString("D"));
+    }
+
+    private void Replace(ReadOnlySpan<byte> place, string text)
+    {
+        _given.Span.Overlaps(place, out var at);
+        _respelt.AddRange(_given.Span[_copied..at]);
+        _respelt.AddRange(Encoding.UTF8.GetBytes(text));
+        _copied = at + place.Length;
+    }
+}

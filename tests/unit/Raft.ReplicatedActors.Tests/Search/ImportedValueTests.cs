@@ -1,0 +1,111 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Search;
+
+/// <summary>What an import has stored has the values of its line on every machine, or the line is refused.</summary>
+public sealed class ImportedValueTests
+{
+    private readonly Things<Order> _things = new();
+
+    internal enum Stage
+    {
+        New,
+        Paid,
+    }
+
+    [Theory]
+    [InlineData("At", "'2027-01-05T10:00:00'", "'2027-01-05T10:00:00+00:00'")]
+    [InlineData("At", "'2027-01-05 10:00:00.25+01'", "'2027-01-05T10:00:00.25+01:00'")]
+    [InlineData("At", "'2027-01-05 10:00 -0530'", "'2027-01-05T10:00:00-05:30'")]
+    [InlineData("At", "'2027-01-05'", "'2027-01-05T00:00:00+00:00'")]
+    [InlineData("Day", "'2027-01-05T10:00:00+00:00'", "'2027-01-05T10:00:00Z'")]
+    [InlineData("Day", "'2027-01-05 10:00:00.000000000+0100'", "'2027-01-05T09:00:00Z'")]
+    [InlineData("Day", "'2027-01-05 10:00:00 UTC'", "'2027-01-05T10:00:00Z'")]
+    [InlineData("Day", "'2027-01-05 10:00:00'", "'2027-01-05T10:00:00'")]
+    [InlineData("Visits", "{'2027-01-05 10:00':['paid']}", "{'2027-01-05T10:00:00+00:00':[1]}")]
+    [InlineData("Stage", "'Paid'", "1")]
+    [InlineData("Named", "'Paid'", "'Paid'")]
+    [InlineData("Weight", "0.10000000000000001", "0.1")]
+    [InlineData("Notes", "null", "null")]
+    [InlineData("Age", "'9.00:00:00'", null)]
+    [InlineData("Tags", "[]", "[]")]
+    public async Task An_ordinary_spelling_is_stored_with_its_value(string member, string given, string? stored)
+    {
+        await ImportAsync($"{{'name':'a','state':{{'{member}':{given}}}}}");
+
+        var state = JsonNode.Parse((await _things.Bank.Inspector.States.ExportAsync("Thing").SingleAsync()).Line)!["state"]!;
+        Assert.True(stored is null || JsonNode.DeepEquals(JsonNode.Parse(Quoted(stored)), state[member]), $"{state}");
+    }
+
+    [Theory]
+    [InlineData("'Tags':['gift']", "Order.Tags is computed")]
+    [InlineData("'Price':19.99", "write its data as")]
+    [InlineData("'Lines':null", "Order.Lines has no setter, so it can't be null: write []")]
+    [InlineData("'Visits':null", "write {}")]
+    [InlineData("'At':'05/01/2027'", "Order.At needs a date such as")]
+    [InlineData("'At':'2027-02-30'", "Order.At needs a date such as")]
+    [InlineData("'At':'2027-01-05T10:00:00.123456789Z'", "Order.At can keep 7 digits")]
+    [InlineData("'Stage':'Lost'", "Order.Stage needs one of New, Paid")]
+    [InlineData("'Weight':9007199254740993", "Order.Weight can't keep all digits")]
+    public async Task A_value_that_would_change_is_refused_with_its_member(string members, string why)
+    {
+        var refusal = await Assert.ThrowsAsync<FormatException>(() => ImportAsync($"{{'name':'a','state':{{{members}}}}}"));
+
+        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_export_with_computed_members_is_imported()
+    {
+        _things.Change("a", order => order.Fill());
+        var (line, copy) = ((await _things.Bank.Inspector.States.ExportAsync("Thing").SingleAsync()).Line, new Things<Order>());
+
+        await copy.Bank.Inspector.States.ImportAsync("Thing", [line]);
+
+        Assert.Equal("""["gift",19.99]""", copy.Read("a", order => new object[] { order.Tags[0], order.Price }));
+    }
+
+    [Fact]
+    public async Task The_elements_of_an_array_count_as_lines()
+    {
+        await ImportAsync("", " [", "{'name':'a',", "'state':{}},{'name':'b','state':{}}", "]");
+
+        Assert.Equal("a b", _things.Find(all => all));
+        Assert.StartsWith("Line 2 ", (await Assert.ThrowsAsync<FormatException>(() => ImportAsync("[{'name':1,'state':{}},2]")))
+            .Message);
+    }
+
+    private static string Quoted(string json) => json.Replace('\'', '"');
+
+    private Task<ImportResult> ImportAsync(params string[] lines) =>
+        _things.Bank.Inspector.States.ImportAsync("Thing", lines.Select(Quoted));
+
+    internal sealed class Order
+    {
+        private readonly List<string> _tags = [];
+        private long _cents;
+
+        public DateTimeOffset At { get; set; }
+        public DateTime? Day { get; set; }
+        public Stage Stage { get; set; }
+        [JsonConverter(typeof(JsonStringEnumConverter))] public Stage Named { get; set; }
+        public double Weight { get; set; }
+        public List<string>? Notes { get; set; } = [];
+        public Dictionary<DateTimeOffset, List<Stage>> Visits { get; } = [];
+        public StoredList<string> Lines { get; } = [];
+        public IReadOnlyList<string> Tags => [.. _tags];
+        public decimal Price => _cents / 100m;
+        public TimeSpan Age => DateTimeOffset.UtcNow - At;
+
+        public void Fill()
+        {
+            _tags.Add("gift");
+            _cents = 1999;
+        }
+    }
+}
