@@ -120,7 +120,8 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
         if (shape.WriteBack?.Graph.Root is { } type) given = ImportedJson.Respell(given, type, Strict);
-        if (shape.WriteBack?.FindLoss(given, IsSteady) is { } why) throw new FormatException($"Its state would be misread: {why}.");
+        if (shape.WriteBack?.FindLoss(given, IsSteady) is { } why)
+            throw new FormatException($"Its state would be misread: {why}.");
         if (OrleansJson.IsMarked(field) && shape.WriteBack?.FindChange(given, OfOrleans[shape.Id]) is { } omitted)
             throw new FormatException(
                 $"Its state would be misread: {omitted}. Orleans leaves out false, 0 and null. Move the initializer to NewState, "

@@ -11,7 +11,7 @@ internal sealed class ProcessLimits : IExtension
     private readonly Lock _lock = new();
     private readonly Dictionary<Meter, LimitGauges> _gauges = [];
 
-    /// <summary>The limits of its clients and its heap. These have no Meter, so the first one of the process reports them.</summary>
+    /// <summary>The limits of its clients and its heap. These have no Meter, so the first one reports them.</summary>
     public LimitGauges Clients { get; } = new(meter: null);
 
     private ProcessLimits() => Clients.Add(HeapBudget.OfProcess, () => HeapBudget.OfProcess.Limits);

@@ -30,7 +30,7 @@ internal static class ActorsArrows
         ("Stores", []),
         ("Signing", ["Protocol", "Log", "Storage"]),
         ("Links", ["Protocol", "Membership", "Configuration", "Dispatching", "Serialization"]),
-        ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
+        ("Reporting", ["Protocol", "Formatting", "Membership", "Configuration", "Links"]),
 
         // StateMachines
         ("Stacks", []),

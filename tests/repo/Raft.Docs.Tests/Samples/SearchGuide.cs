@@ -47,9 +47,10 @@ internal static class SearchGuide
         var orders = actors.States<IOrder, OrderState>();
         await foreach (var (order, state) in orders.By(o => o.Total).Above(100).Descending().Take(20)) await order.Review();
         var open = await orders.By(o => o.Status).Is(Status.Open).CountAsync();
+        var owed = await orders.By(o => o.Total).Above(0).SumAsync();
         var recent = await orders.By(o => o.OfCustomer).For("ann").AtLeast(since).ToListAsync();
         var page = await orders.ByEach(o => o.Products).Is("tea").PageAsync(50, continuation);
-        return (open, recent, page);
+        return (open, owed, recent, page);
     }
 
     public sealed class OwnOrdersOnly : IActorFilter

@@ -162,7 +162,8 @@ public sealed class StoredCollectionTests
 
         _things.Change("a", state =>
         {
-            foreach (var item in state.List.Reverse().Where(item => item.Value % 2 == 0)) state.List.Insert(0, new Item { Value = item.Value });
+            foreach (var item in state.List.Reverse().Where(item => item.Value % 2 == 0))
+                state.List.Insert(0, new Item { Value = item.Value });
             foreach (var (key, _) in state.Map.Reverse().Take(2)) state.Map[-key] = 0;
         });
 
