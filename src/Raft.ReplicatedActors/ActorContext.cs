@@ -96,7 +96,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     }
 
     /// <summary>
-    /// Gets a value from outside the actors, such as a price or the id of a charge. The value is stored with the next command
+    /// Gets a value from outside the actors, such as a price or an exchange rate. The value is stored with the next command
     /// that the handler awaits, and from then on each run of the handler gets it without calling the function.
     /// </summary>
     /// <remarks>The function can't use the state, call actors or send anything. If it throws, nothing is stored.</remarks>

@@ -6,5 +6,7 @@ namespace Raft.Actors.StateMachines;
 internal sealed class StateLostException(string message, Exception? cause = null) : IOException(message, cause)
 {
     public static StateLostException OfStore(Exception cause) => cause as StateLostException ?? new(
-        $"The state store can't be used: {cause.Message.TrimEnd('.')}. The node restarts; check that its disk works.", cause);
+        $"The state store can't be used: {cause.Message.TrimEnd('.')}. The node restarts; check "
+        + (cause is OutOfMemoryException ? "its memory." : "that its disk works."),
+        cause);
 }

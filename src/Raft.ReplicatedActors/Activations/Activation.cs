@@ -61,6 +61,9 @@ internal sealed class Activation
 
     public bool AwaitsMemory { get; set; }
 
+    /// <summary>The size of the messages and reminders in its large decisions, since all were last applied.</summary>
+    public long SentBytes { get; set; }
+
     public TimeSpan IdleSince { get; set; }
 
     public bool IsIdle =>

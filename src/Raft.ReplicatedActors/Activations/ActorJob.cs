@@ -67,9 +67,9 @@ internal sealed class ActorJob(
     /// <summary>Whether the command may come again after its handler has failed.</summary>
     public bool MayBeRetried => IsDurable || Call.IsRetried;
 
-    /// <summary>Once the job has ended: whether it has refused a message or reminder, and no sender gets that back.</summary>
-    public bool IsRefusalKept =>
-        Outcome.HasRefused && Outcome.IsFinal() && Call.IfRefused is null && (IsDurable || Call.Sender.Length > 0);
+    /// <summary>Once the job has ended: whether it has refused a message or reminder half done, or with nobody to tell.</summary>
+    public bool IsRefusalKept => Outcome.HasRefused && Outcome.IsFinal()
+        && (Call.IfRefused is null || Record is { IsCutShort: true }) && (IsDurable || Call.Sender.Length > 0);
 
     /// <summary>Once the job has ended: whether its command is done with, so that no attempt or resending follows.</summary>
     public bool IsLastAttempt => Outcome.IsFinal() && !IsRefusalKept;

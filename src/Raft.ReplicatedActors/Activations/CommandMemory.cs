@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -13,6 +14,9 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     /// <summary>The states before and after a decision that is not applied yet.</summary>
     private const long OfDecision = 2;
 
+    /// <summary>The limit of pending commands bounds the changes up to this size.</summary>
+    private const int SmallBytes = 16 << 10;
+
     private GroupMemory Memory => scheduler.Memory;
 
     /// <summary>Whether a job that is next may start. If not, its actor holds next to nothing and is woken later.</summary>
@@ -23,11 +27,18 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
         var isAwaited = job.Call.Chain.Count > 0 || job.Inner is not null || job.Resumed is not null;
         if (Memory.TryHold(ref activation.Bytes, bytes, isAwaited)) return true;
         if (activation.Unsettled > 0) return false;
+        if (Memory.MayOverdraw(job.Call))
+        {
+            Memory.Hold(ref activation.Bytes, bytes);
+            Memory.OnOverdrawn(job);
+            return true;
+        }
+
         scheduler.End(activation.Instance);
         (activation.Tentative, activation.Instance) = (null, null);
         if (activation.AwaitsMemory) return false;
         activation.AwaitsMemory = true;
-        Memory.Wait(bytes, isAwaited, () =>
+        Memory.Wait(bytes, job.Call, isAwaited, () =>
         {
             activation.AwaitsMemory = false;
             wake(activation);
@@ -36,24 +47,35 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     }
 
     /// <summary>A handler has returned. Nobody knew before how much it would store.</summary>
-    /// <returns>False if there is no room for that, and the command can run again when there is.</returns>
-    public bool TryKeep(ActorJob job)
+    /// <returns>0 if it is kept; otherwise its size, and the command runs again when there is room for that.</returns>
+    public int Keep(ActorJob job)
     {
-        var activation = job.Activation;
-        var bytes = WeightOf(job.After?.State.Length ?? 0, activation, OfHandler);
-        if (bytes <= activation.Bytes || Memory.TryHold(ref activation.Bytes, bytes, isAwaited: true)) return true;
-        if (job is { GrowsTo: 0, Transaction: null, Record: null, Timer: null, IsFollowed: false, IsImport: false }
-            && !job.Handler.IsAsynchronous)
-            return false;
-        Memory.Hold(ref activation.Bytes, bytes);
-        return true;
+        var (activation, sent) = (job.Activation, job.Change is { Steps.Count: > 0 } ? SizeOf(job.Change) : 0);
+        var size = Math.Max(job.After?.State.Length ?? 0, sent);
+        var bytes = WeightOf(size, activation, OfHandler);
+        if (bytes > activation.Bytes && !Memory.TryHold(ref activation.Bytes, bytes, isAwaited: true))
+        {
+            if (job is { GrowsTo: 0, Transaction: null, Record: null or { IsWorthKeeping: false, Head: null }, Timer: null }
+                && job is { IsFollowed: false, IsImport: false, Handler: { IsAsynchronous: false } or { MayWorkOutside: false } })
+                return size;
+            Memory.Hold(ref activation.Bytes, bytes);
+        }
+
+        activation.SentBytes += sent;
+        return 0;
     }
 
     /// <summary>No handler of an actor runs.</summary>
-    public void OnPaused(Activation activation) => Memory.Hold(
-        ref activation.Bytes,
-        activation is { Unsettled: 0, Holder: null } ? 0 : WeightOf(activation.Tentative?.State.Length ?? 0, activation, 1));
+    public void OnPaused(Activation activation)
+    {
+        var isSettled = activation is { Unsettled: 0, Holder: null };
+        if (isSettled) activation.SentBytes = 0;
+        Memory.Hold(ref activation.Bytes, isSettled ? 0 : WeightOf(activation.Tentative?.State.Length ?? 0, activation, 1));
+    }
+
+    private static int SizeOf(ActorChange change) => change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;
 
     private long WeightOf(int stateBytes, Activation activation, long own) =>
-        Math.Min(stateBytes * own, Memory.Budget.MaxWeight) + (stateBytes * OfDecision * activation.Unsettled);
+        Math.Min((stateBytes * own) + (activation.SentBytes * OfHandler), Memory.Budget.MaxWeight)
+        + (stateBytes * OfDecision * activation.Unsettled);
 }

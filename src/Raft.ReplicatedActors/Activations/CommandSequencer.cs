@@ -242,12 +242,12 @@ internal sealed class CommandSequencer
         }
 
         activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
-        var isKept = Memory.TryKeep(job);
+        var growsTo = Memory.Keep(job);
         if (activation.Running is { } follower) _scheduler.Watch(follower);
-        else if (!job.UsesCommandObject || !isKept) _scheduler.End(job.Kept);
+        else if (!job.UsesCommandObject || growsTo > 0) _scheduler.End(job.Kept);
         else activation.Instance = job.Kept;
-        if (isKept) Finish(job);
-        else activation.Waiting.AddFirst(job.Again(growsTo: job.After!.Value.State.Length));
+        if (growsTo == 0) Finish(job);
+        else activation.Waiting.AddFirst(job.Again(growsTo));
         Pump(activation);
     }
 

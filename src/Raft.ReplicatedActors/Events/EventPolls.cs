@@ -18,6 +18,9 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns, Func<
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, LinkedList<Waiter>> _waiting = new(StringComparer.Ordinal);
+
+    /// <summary>The pages of the polls that have come together. Those who catch up often ask for the same.</summary>
+    private readonly Dictionary<(string Kind, string Name, EventMark First, EventMark Last), byte[]> _pages = [];
     private int _count;
 
     /// <summary>Answers a poll as soon as there is an event for it, or when it has waited long enough.</summary>
@@ -29,7 +32,7 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns, Func<
         var page = Read(poll, slot);
         if (page is not { Events.Count: 0, Next: not null } || poll.Wait <= 0)
         {
-            pending.Answer(page.ToByteArray());
+            pending.Answer(BytesOf(poll, page));
             return;
         }
 
@@ -79,6 +82,14 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns, Func<
             page.Gone.Add(page.Events.Select(one => one.Event.Qualified?.Name).OfType<string>().Distinct()
                 .Where(name => isGone(poll.Kind, name)));
         return page;
+    }
+
+    private byte[] BytesOf(PollEvents poll, EventPage page)
+    {
+        if (page.Events is not [var first, ..]) return page.ToByteArray();
+        if (_pages.Count == 0) turns.Post(_pages.Clear);
+        var key = (poll.Kind, poll.Name, first.Mark, page.Next);
+        return _pages.TryGetValue(key, out var bytes) ? bytes : _pages[key] = page.ToByteArray();
     }
 
     private void Wake(string key)

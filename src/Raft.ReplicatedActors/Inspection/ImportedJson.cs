@@ -22,17 +22,33 @@ internal sealed partial class ImportedJson
     private const int TickDigits = 7;
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
+    private static readonly Dictionary<Type, string> Forms = new()
+    {
+        [typeof(TimeSpan)] = "a duration such as \"1.02:30:00\", which is a day, 2 hours and 30 minutes",
+        [typeof(DateOnly)] = "a day such as \"2027-01-31\"",
+        [typeof(TimeOnly)] = "a time such as \"14:05:00\"",
+        [typeof(Guid)] = "a Guid with hyphens",
+        [typeof(byte[])] = "Base64",
+        [typeof(bool)] = "true or false",
+    };
+
     private readonly ReadOnlyMemory<byte> _given;
+    private readonly bool _isExported;
     private readonly List<byte> _respelt = [];
     private int _copied;
 
-    private ImportedJson(ReadOnlyMemory<byte> given) => _given = given;
+    private ImportedJson(ReadOnlyMemory<byte> given, bool isExported) => (_given, _isExported) = (given, isExported);
 
+    /// <param name="state">The state of a line.</param>
+    /// <param name="type">Its type.</param>
+    /// <param name="options">How it is parsed.</param>
+    /// <param name="isExported">Whether a <see cref="DateTime"/> with an offset is a local one, as in a stored state.</param>
     /// <exception cref="FormatException">A value can't be stored as it is.</exception>
-    public static ReadOnlyMemory<byte> Respell(ReadOnlyMemory<byte> state, StoredType type, JsonDocumentOptions options)
+    public static ReadOnlyMemory<byte> Respell(
+        ReadOnlyMemory<byte> state, StoredType type, JsonDocumentOptions options, bool isExported)
     {
         using var json = JsonDocument.Parse(state, options);
-        var own = new ImportedJson(state);
+        var own = new ImportedJson(state, isExported);
         own.Visit(json.RootElement, type, "The state", property: null);
         return own._copied == 0 ? state : (byte[])[.. own._respelt, .. state.Span[own._copied..]];
     }
@@ -40,22 +56,6 @@ internal sealed partial class ImportedJson
     [GeneratedRegex(@"^([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[T ]([0-9]{2}:[0-9]{2})(:[0-9]{2}(?:\.([0-9]+))?)?"
         + @" ?(?:(Z|UTC)|([+-][0-9]{2}):?([0-9]{2})?)?)?\z")]
     private static partial Regex Date();
-
-    /// <summary>A date without an offset counts as UTC, as in a search. A <see cref="DateTime"/> stays without a kind.</summary>
-    private static string DateOf(string text, Type type, string label, bool isKey = false)
-    {
-        var parts = Date().Match(text).Groups;
-        string Or(int part, string otherwise) => parts[part].Success ? parts[part].Value : otherwise;
-        var iso = $"{parts[1]}T{Or(2, "00:00")}{Or(3, ":00")}{Or(6, "+00")}:{Or(7, "00")}";
-        if (!parts[0].Success || !DateTimeOffset.TryParse(iso, Invariant, DateTimeStyles.None, out var date))
-            throw new FormatException($"{label} needs a date such as 2027-01-31T14:05:00Z.");
-        if (parts[4].Value.TrimEnd('0').Length > TickDigits)
-            throw new FormatException($"{label} can keep {TickDigits} digits of a second: round the date.");
-        if (type == typeof(DateTimeOffset)) return date.ToString("O", Invariant);
-        if (isKey && date.Offset != TimeSpan.Zero)
-            throw new FormatException($"A key of {label} has an offset, which a DateTime can't keep: write it in UTC, with Z.");
-        return (parts[5].Success || parts[6].Success ? date.UtcDateTime : date.DateTime).ToString("O", Invariant);
-    }
 
     /// <summary>A program that prints a number with needless digits, as in 0.10000000000000001, means the same.</summary>
     private static bool Keeps<T>(JsonElement given)
@@ -74,12 +74,66 @@ internal sealed partial class ImportedJson
         && property.AttributeProvider is not PropertyInfo { SetMethod: not null }
         && new NullabilityInfoContext().Create(field).ReadState != NullabilityState.Nullable;
 
+    /// <summary>A number must be one of JSON, and a duration must have its hours: .NET would read "90" as days.</summary>
+    private static void RequireForm(JsonElement value, Type type, string label)
+    {
+        if (value.ValueKind == JsonValueKind.Number && ((type == typeof(double) && !Keeps<double>(value))
+            || (type == typeof(float) && !Keeps<float>(value)) || (type == typeof(decimal) && !Keeps<decimal>(value))))
+            throw new FormatException($"{label} can't keep all digits of its number: round it, or use a wider type.");
+        if (value.ValueKind != JsonValueKind.Null && Forms.TryGetValue(type, out var form)
+            && (!UserCode.Succeeds(() => value.Deserialize(type)) || (type == typeof(TimeSpan) && $"{value}".Count(':') != 2)))
+            throw new FormatException($"{label} needs {form}.");
+    }
+
+    private static void RequireKey(string key, Type type, string label)
+    {
+        if (OrderedType.Of(type) is not { IsNumber: true } || type.IsEnum)
+            RequireForm(JsonSerializer.SerializeToElement(key), type == typeof(bool) ? typeof(string) : type, label);
+        else if (UserCode.OrDefault<JsonElement?>(() => JsonElement.Parse(key)) is { ValueKind: JsonValueKind.Number } number)
+            RequireForm(number, type, label);
+        else if (key is not ("NaN" or "Infinity" or "-Infinity"))
+            throw new FormatException($"{label} needs a number such as 1.5.");
+    }
+
+    /// <summary>A collection would lose the comparer of its initializer to keep two such keys.</summary>
+    private static void RequireDistinct(JsonElement value, StoredType owner, JsonPropertyInfo property, string label)
+    {
+        string[] keys = value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject().Select(entry => entry.Name)]
+            : value.ValueKind != JsonValueKind.Array ? []
+            : [.. value.EnumerateArray().Where(one => one.ValueKind == JsonValueKind.String).Select(one => one.GetString()!)];
+        if (keys.Distinct(StringComparer.OrdinalIgnoreCase).Count() == keys.Length || JsonMarshal.GetRawUtf8Value(value)[1] == '\t'
+            || UserCode.OrDefault(() => property.Get!(owner.Json.CreateObject!())) is not { } initial
+            || KeyComparison.Of(initial)?.Comparer is not IEqualityComparer<string> comparer)
+            return;
+        if (keys.GroupBy(key => key, comparer).Any(same => same.Count() > 1))
+            throw new FormatException($"{label} ignores case, and has two keys that differ only in that: keep one of them.");
+    }
+
+    /// <summary>A date without an offset counts as UTC, as in a search. A <see cref="DateTime"/> stays without a kind.</summary>
+    private string DateOf(string text, Type type, string label, bool isKey = false)
+    {
+        var parts = Date().Match(text).Groups;
+        string Or(int part, string otherwise) => parts[part].Success ? parts[part].Value : otherwise;
+        var iso = $"{parts[1]}T{Or(2, "00:00")}{Or(3, ":00")}{Or(6, "+00")}:{Or(7, "00")}";
+        if (!parts[0].Success || !DateTimeOffset.TryParse(iso, Invariant, DateTimeStyles.None, out var date))
+            throw new FormatException($"{label} needs a date such as 2027-01-31T14:05:00Z.");
+        if (parts[4].Value.TrimEnd('0').Length > TickDigits)
+            throw new FormatException($"{label} can keep {TickDigits} digits of a second: round the date.");
+        if (type == typeof(DateTimeOffset) || (_isExported && date.Offset != TimeSpan.Zero)) return date.ToString("O", Invariant);
+        if (isKey && date.Offset != TimeSpan.Zero)
+            throw new FormatException(
+                $"A key of {label} has an offset, which a DateTime can't keep: leave it out for a time of day, or write UTC.");
+        return (parts[5].Success || parts[6].Success ? date.UtcDateTime : date.DateTime).ToString("O", Invariant);
+    }
+
     private void Visit(JsonElement value, StoredType declared, string label, JsonPropertyInfo? property)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
         var type = declared.Of(value);
         if (type.Converter is not null) return;
-        switch ((value = Reading.Unwrapped(value)).ValueKind)
+        value = Reading.Unwrapped(value);
+        if (property?.CustomConverter is null) RequireForm(value, type.Type, label);
+        switch (value.ValueKind)
         {
             case JsonValueKind.Null when type.Element is not null && property is not null && IsFixed(property):
                 var empty = type.Key is not null || (type.HasRows && type.Type.GenericTypeArguments.Length == 2) ? "{}" : "[]";
@@ -93,10 +147,6 @@ internal sealed partial class ImportedJson
                 Replace(JsonMarshal.GetRawUtf8Value(value), $"\"{DateOf(value.GetString()!, type.Type, label)}\"");
                 break;
             case JsonValueKind.String when type.Type.IsEnum: VisitEnum(value, type, label, property); break;
-            case JsonValueKind.Number when (type.Type == typeof(double) && !Keeps<double>(value))
-                || (type.Type == typeof(float) && !Keeps<float>(value))
-                || (type.Type == typeof(decimal) && !Keeps<decimal>(value)):
-                throw new FormatException($"{label} can't keep all digits of its number: round it, or use a wider type.");
             default: break;
         }
     }
@@ -107,19 +157,21 @@ internal sealed partial class ImportedJson
         foreach (var member in value.EnumerateObject())
         {
             var property = type.Json.Properties.FirstOrDefault(one => one.Get is not null && one.Name.Equals(member.Name, names));
-            if (property is not null && new StoredMember(property, type.Contracts).Type is { } inner)
-                Visit(member.Value, inner, $"{StoredName.Of(type.Type).Local}.{property.Name}", property);
+            if (property is null || new StoredMember(property, type.Contracts).Type is not { } inner) continue;
+            var label = $"{StoredName.Of(type.Type).Local}.{property.Name}";
+            if (inner.Element is not null) RequireDistinct(member.Value, type, property, label);
+            Visit(member.Value, inner, label, property);
         }
     }
 
-    /// <summary>A stored dictionary keeps the time of day of a key with an offset in every time zone.</summary>
     private void VisitEntries(JsonElement value, StoredType type, StoredType element, string label)
     {
         var keys = type.Json.KeyType ?? type.Type.GenericTypeArguments.FirstOrDefault();
-        var hasDates = keys == typeof(DateTimeOffset) || (keys == typeof(DateTime) && !type.HasRows);
+        var hasDates = keys == typeof(DateTimeOffset) || keys == typeof(DateTime);
         foreach (var entry in value.EnumerateObject().Where(entry => entry.Name is not ("$id" or "$ref")))
         {
             if (hasDates) Replace(JsonMarshal.GetRawUtf8PropertyName(entry), DateOf(entry.Name, keys!, label, isKey: true));
+            else if (keys is not null) RequireKey(entry.Name, keys, $"A key of {label}");
             Visit(entry.Value, element, label, property: null);
         }
     }

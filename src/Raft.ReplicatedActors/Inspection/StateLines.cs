@@ -62,7 +62,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
             using var json = JsonDocument.Parse(line, Strict);
             var fields = FieldsOf(json.RootElement);
             var kept = fields.TryGetValue("unknown", out var names) ? names.EnumerateArray().Select(name => name.ToString()) : [];
-            return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields), kept));
+            return (NameIn(fields["name"]), StateIn(fields["state"], ShapeIn(fields), kept, fields.ContainsKey("version")));
         }
         catch (ActorFailedException e) when (e.InnerException is { } cause)
         {
@@ -116,10 +116,10 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         : _versions.Shapes.FirstOrDefault(shape => $"{shape.Version}" == version.ToString())
             ?? throw new FormatException($"This build has no migration from version {version} of the state of {kind.Name}.");
 
-    private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape, IEnumerable<string> kept)
+    private ReadOnlyMemory<byte> StateIn(JsonElement field, NamedShape shape, IEnumerable<string> kept, bool isExported)
     {
         var given = IsJson ? OrleansJson.Plain(field, TypeInShape.RootOf(shape.Shape)) : field.GetBytesFromBase64();
-        if (shape.WriteBack?.Graph.Root is { } type) given = ImportedJson.Respell(given, type, Strict);
+        if (shape.WriteBack?.Graph.Root is { } type) given = ImportedJson.Respell(given, type, Strict, isExported);
         if (shape.WriteBack?.FindLoss(given, IsSteady) is { } why)
             throw new FormatException($"Its state would be misread: {why}.");
         if (OrleansJson.IsMarked(field) && shape.WriteBack?.FindChange(given, OfOrleans[shape.Id]) is { } omitted)

@@ -89,12 +89,14 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         var (actor, held) = (store.Actors.Find(lane.Key), 0L);
         var bytes = Math.Min(BytesPerByte * (actor?.State.Length ?? 0), scheduler.Host.Heap.MaxWeight);
         _pending++;
-        if (!scheduler.Memory.TryHold(ref held, bytes, isAwaited: call.Chain.Count > 0))
+        var hasRoom = scheduler.Memory.TryHold(ref held, bytes, isAwaited: call.Chain.Count > 0);
+        if (!hasRoom && !scheduler.Memory.MayOverdraw(call))
         {
             AwaitMemory(bytes, call, pending, found);
             return;
         }
 
+        scheduler.Memory.Hold(ref held, bytes);
         var job = new QueryJob(this, scheduler, call, lane.Key, found)
         {
             Pending = pending,
@@ -104,6 +106,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
             Version = store.Version,
             Origin = (++_jobs, store.Time),
         };
+        if (!hasRoom) scheduler.Memory.OnOverdrawn(job);
         job.Give(actor is { } stored ? store.Rows.Views.Open(stored) : null, instance: null);
 
         // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
@@ -123,7 +126,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void AwaitMemory(long bytes, Call call, IPendingQuery pending, (ActorKind, MessageHandler) found)
     {
         var releases = _releases;
-        scheduler.Memory.Wait(bytes, isAwaited: call.Chain.Count > 0, () =>
+        scheduler.Memory.Wait(bytes, call, isAwaited: call.Chain.Count > 0, () =>
         {
             _pending--;
             if (releases == _releases) Begin(call, pending, found);

@@ -185,11 +185,13 @@ internal sealed partial class RaftNode
         var unusable = reason switch
         {
             NodeHaltedException known => known,
+            _ when reason.GetBaseException() is OutOfMemoryException => null,
             SerializationException or FormatException or IllegalStateException => Damaged(LastSequenceNr + 1, reason.Message),
             _ => null,
         };
         if (unusable is not null) Context.Parent.Tell(unusable);
         else Log.Error(reason, "{Node} could not read its journal after event {Event}.", Id, LastSequenceNr);
+        ReportShortage(reason);
     }
 
     private NodeHaltedException Damaged(long sequenceNr, string problem) => new(

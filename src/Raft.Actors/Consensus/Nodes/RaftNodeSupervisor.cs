@@ -87,6 +87,7 @@ internal sealed class RaftNodeSupervisor(
         switch (message)
         {
             case NodeHaltedException unusable: Halt(unusable.Message); break;
+            case OutOfMemoryException: OnOutOfMemory(); break;
             case StayDown down: OnStayDown(down.Reason); break;
             case JournalAnswers: OnJournalAnswers(); break;
             case Terminated ended when ended.ActorRef.Equals(_formerDelivery): OnFormerDeliveryEnded(); break;

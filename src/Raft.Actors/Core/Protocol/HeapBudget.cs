@@ -75,8 +75,8 @@ internal sealed class HeapBudget(long heapBytes)
     }
 
     /// <summary>Returns bytes that are held until they are disposed of; null if there is no room.</summary>
-    public IDisposable? TryHold(HeapHolder holder, long bytes) =>
-        TryAdd(holder, bytes = Math.Min(bytes, MaxWeight)) ? new Held(this, holder, bytes) : null;
+    public IDisposable? TryHold(HeapHolder holder, long bytes, bool isAwaited = false) =>
+        TryAdd(holder, bytes = Math.Min(bytes, MaxWeight), isAwaited) ? new Held(this, holder, bytes) : null;
 
     private sealed class Held(HeapBudget budget, HeapHolder holder, long bytes) : IDisposable
     {

@@ -50,7 +50,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.IsMarked) decision.Attempt = ActorKey.Bytes(job.AttemptId);
         if (job.HasHandler && (job.HadContext || job.Transaction is not null)) decision.Date = job.Sequencer.Date;
         if (job.IsDurable || call.Caller is not null) decision.Envelope = EnvelopeOf(job).ToByteString();
-        if (!isKept && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Sequencer.Source) is { } back)
+        if ((!isKept || job.IsRefusalKept) && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Sequencer.Source) is { } back)
             decision.Effects.Add(back);
         job.Sequencer.Records.Complete(decision, job, answer);
         return decision;

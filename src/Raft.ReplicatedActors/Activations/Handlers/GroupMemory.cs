@@ -1,6 +1,7 @@
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
@@ -23,8 +24,11 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
 
     private readonly Lock _lock = new();
     private readonly long[] _held = new long[Enum.GetValues<HeapHolder>().Length];
-    private readonly Queue<(long Bytes, Action Retry)> _awaited = new();
-    private readonly Queue<(long Bytes, Action Retry)> _others = new();
+    private readonly LinkedList<Waiter> _awaited = new();
+    private readonly LinkedList<Waiter> _others = new();
+
+    /// <summary>The calls that have begun without room. Each was awaited by the one before it.</summary>
+    private readonly Stack<HandlerJob> _overdrawn = new();
     private IDisposable? _timer;
     private bool _isServing;
     private bool _isListening;
@@ -78,10 +82,22 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     /// <summary>Takes back what a handler has, although it may still run and ask for more.</summary>
     public void Close(ref long held) => Hold(ref held, Closed);
 
-    /// <summary>Has a call try again when there may be room for it.</summary>
-    public void Wait(long bytes, bool isAwaited, Action retry)
+    /// <summary>
+    /// Whether an awaited call may begin without room. Otherwise callers that have all of it would wait for their callees for
+    /// ever. One line of calls at a time may, so at least that one ends.
+    /// </summary>
+    public bool MayOverdraw(Call call)
     {
-        (isAwaited ? _awaited : _others).Enqueue((bytes, retry));
+        while (_overdrawn.TryPeek(out var last) && last.IsEnded) _overdrawn.Pop();
+        return call.Chain.Count > 0 && (_overdrawn.Count == 0 || call.Chain.Contains(_overdrawn.Peek().Key));
+    }
+
+    public void OnOverdrawn(HandlerJob job) => _overdrawn.Push(job);
+
+    /// <summary>Has a call try again when there may be room for it.</summary>
+    public void Wait(long bytes, Call call, bool isAwaited, Action retry)
+    {
+        (isAwaited ? _awaited : _others).AddLast(new Waiter(bytes, call, retry));
         _timer ??= turns.Schedule(LookInterval, Look);
     }
 
@@ -106,14 +122,20 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     private void Serve()
     {
         lock (_lock) _isServing = false;
+        if (budget.HasRoom(HeapHolder.Handlers, bytes: 1)) _overdrawn.Clear();
         Serve(_awaited, isAwaited: true);
+        if (_awaited.FirstOrDefault(one => MayOverdraw(one.Call)) is { } next && _awaited.Remove(next)) next.Retry();
         Serve(_others, isAwaited: false);
     }
 
-    private void Serve(Queue<(long Bytes, Action Retry)> waiting, bool isAwaited)
+    private void Serve(LinkedList<Waiter> waiting, bool isAwaited)
     {
-        for (var left = waiting.Count; left > 0 && budget.HasRoom(HeapHolder.Handlers, waiting.Peek().Bytes, isAwaited); left--)
-            waiting.Dequeue().Retry();
+        for (var left = waiting.Count; left > 0 && waiting.First?.Value is { } first; left--)
+        {
+            if (!budget.HasRoom(HeapHolder.Handlers, first.Bytes, isAwaited)) return;
+            waiting.RemoveFirst();
+            first.Retry();
+        }
     }
 
     private void OnShort(double share)
@@ -125,4 +147,6 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
             Short?.Invoke(share);
         });
     }
+
+    private sealed record Waiter(long Bytes, Call Call, Action Retry);
 }

@@ -75,6 +75,11 @@ internal sealed class HandlerRecord
     /// <summary>Whether a command of any run may be in effect.</summary>
     public bool IsHalfDone => Read(() => _steps.All.Any(step => step.HasEffect));
 
+    /// <summary>Whether a refusal has left the run half done: it has awaited no command since, as an undo would.</summary>
+    public bool IsCutShort => Refusals.AreUnanswered && IsHalfDone;
+
+    public Refusals Refusals { get; } = new();
+
     /// <summary>Whether another attempt must know anything of this one.</summary>
     public bool IsWorthKeeping => Read(() => _steps.All.Any(step => step.Step.Kind != StepKind.Query));
 
@@ -123,11 +128,11 @@ internal sealed class HandlerRecord
     }
 
     /// <summary>Ends when a new command may leave: a slower branch may still claim the earlier ones.</summary>
-    public Task HoldAsync(RecordStep asked)
+    public Task HoldAsync(RecordStep asked, bool isNew)
     {
         lock (_lock)
         {
-            if (Missing == 0) return Task.CompletedTask;
+            if (Missing == 0 || (isNew && _steps.MayFollowRetry(asked))) return Task.CompletedTask;
             _held.Add(asked);
             return (_allClaimed ??= new TaskCompletionSource()).Task;
         }
@@ -235,7 +240,8 @@ internal sealed class HandlerRecord
             (_unsaved, _released, _saving, _unreleasedBytes) = (new RecordPart(), [], null, 0);
             if (!_hasStart && phase != RecordPhase.Closed) (part.Start, _hasStart) = (NewStart(), true);
             if (phase == RecordPhase.Kept) part.Due.Add(_steps.Due().Except(part.Due).ToArray());
-            if (phase == RecordPhase.Kept) head.Owed.Add(Owed(hasGoneOn: false));
+            if (phase == RecordPhase.Kept)
+                head.Owed.Add(Owed(hasGoneOn: _job.Outcome.IsFinal() && !Refusals.AreUnanswered));
             if (phase == RecordPhase.Closed) released.AddRange(Owed(hasGoneOn: _job.Outcome?.IsFinal() != false));
             var change = new RecordChange { Actor = _job.Key, Head = head, Part = phase == RecordPhase.Closed ? null : part };
             return (change, released, saving);

@@ -131,6 +131,7 @@ internal sealed class RecordKeeper(
     public void Review(ActorJob job)
     {
         if (job.Record is not { } record || job.IsIgnored) return;
+        if (job.Outcome.Setback == Setback.HalfDone) job.Outcome.Setback = Setback.None;
         if (record.End(isComplete: job.Outcome.IsFinal() && !job.IsBehind && !job.Call.HasRefusal) is { } problem)
         {
             job.Conclude(Outcomes.Failed(problem), isHandled: true);
@@ -146,6 +147,10 @@ internal sealed class RecordKeeper(
             record.Parking = record.Missing > 0 && !job.Call.IsRetried ? Parking.Wrong
                 : !job.Call.CallId.IsEmpty && HasCaller(job) ? Parking.None
                 : Parking.Untold;
+
+            // Its caller takes a refusal to mean that nothing was done.
+            if (record is { Parking: Parking.None, IsCutShort: true } && job.Outcome.IsFinal() && job.Call.Sender.Length == 0)
+                job.Outcome.Setback = Setback.HalfDone;
         }
     }
 

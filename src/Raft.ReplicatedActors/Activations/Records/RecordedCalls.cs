@@ -28,34 +28,44 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
 
     public async Task<Outcome> SendAsync(Call call, IdempotencyKey? key, CancellationToken stop)
     {
-        var asked = Steps.Of(StepKind.Command, call, MethodOf(call), key);
-        asked.Slot = job.Catalog.SlotOf(call.Kind, call.Name);
-        var claimed = record.Claim(asked, call);
-        if (claimed is { Answer: not null, IsDue: false })
+        Outcome? outcome = null;
+        record.Refusals.OnCalling();
+        try
         {
-            Address(call, claimed);
-            return await ReplayAsync(claimed).ConfigureAwait(true);
-        }
+            var asked = Steps.Of(StepKind.Command, call, MethodOf(call), key);
+            asked.Slot = job.Catalog.SlotOf(call.Kind, call.Name);
+            var claimed = record.Claim(asked, call);
+            if (claimed is { Answer: not null, IsDue: false })
+            {
+                Address(call, claimed);
+                return outcome = await ReplayAsync(claimed).ConfigureAwait(true);
+            }
 
-        // The earlier run may have undone its work after the refusal of a cycle, as after any other.
-        if (claimed is null or { Answer.HasRefused: true } && record.HoldAsync(asked) is { IsCompleted: false } held)
-            await job.PauseUntilAsync(held.WaitAsync(stop)).ConfigureAwait(true);
-        while (!job.Sequencer.KeepsRecords)
+            // The earlier run may have undone its work after the refusal of a cycle, as after any other.
+            if (claimed is null or { Answer.HasRefused: true }
+                && record.HoldAsync(asked, isNew: claimed is null) is { IsCompleted: false } held)
+                await job.PauseUntilAsync(held.WaitAsync(stop)).ConfigureAwait(true);
+            while (!job.Sequencer.KeepsRecords)
+            {
+                attempts.Obstacle = "It can await commands only when all members of its group have started with this release.";
+                await job.PauseAsync(FormatPause, stop).ConfigureAwait(true);
+            }
+
+            stop.ThrowIfCancellationRequested();
+            var isLocal = key is null && job.Host.OwnerOf(asked.Slot) == job.Host.Group;
+            var mayFollow = isLocal && !HandlerOf(call).MayWorkOutside;
+            var (step, saving) = record.Begin(asked, claimed, key is not null, mayFollow);
+            Address(call, step);
+            if (!mayFollow || !saving.IsCertain) await CommitAsync(saving).ConfigureAwait(true);
+            (outcome, var isDoubtful) = await SendAsync(call, key, isLocal, saving, stop).ConfigureAwait(true);
+            if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
+            record.OnAnswered(step, call, outcome, isDoubtful);
+            return outcome;
+        }
+        finally
         {
-            attempts.Obstacle = "It can await commands only when all members of its group have started with this release.";
-            await job.PauseAsync(FormatPause, stop).ConfigureAwait(true);
+            record.Refusals.OnReturned(outcome);
         }
-
-        stop.ThrowIfCancellationRequested();
-        var isLocal = key is null && job.Host.OwnerOf(asked.Slot) == job.Host.Group;
-        var mayFollow = isLocal && !HandlerOf(call).MayWorkOutside;
-        var (step, saving) = record.Begin(asked, claimed, key is not null, mayFollow);
-        Address(call, step);
-        if (!mayFollow || !saving.IsCertain) await CommitAsync(saving).ConfigureAwait(true);
-        var (outcome, isDoubtful) = await SendAsync(call, key, isLocal, saving, stop).ConfigureAwait(true);
-        if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
-        record.OnAnswered(step, call, outcome, isDoubtful);
-        return outcome;
     }
 
     public async Task<Outcome> AskAsync(Call query, Func<Task<Outcome>> ask)

@@ -35,6 +35,9 @@ internal sealed class RunStep(RecordStep step)
     /// <summary>Whether it is a command that may have changed something.</summary>
     public bool HasEffect => IsCommand && (IsLost || Answer is null or { HasResult: true } or { IsHalfDone: true });
 
+    /// <summary>Whether its receiver has refused it, and not the library.</summary>
+    public bool IsRefused => Answer is { HasRefused: true, Setback: Setback.None or Setback.HalfDone };
+
     /// <summary>The id of the command's first attempt.</summary>
     public ByteString FirstId => Step.FirstId.IsEmpty ? Step.Id : Step.FirstId;
 

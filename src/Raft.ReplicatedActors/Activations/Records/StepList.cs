@@ -7,6 +7,7 @@ internal sealed class StepList
 {
     private readonly List<RunStep> _all = [];
     private readonly Dictionary<(StepKind Kind, string Actor, string Method), List<RunStep>> _unclaimed = [];
+    private readonly List<RunStep> _retried = [];
     private readonly HashSet<ulong> _positions = [];
 
     /// <summary>The last number that each method of each receiver has got in this run.</summary>
@@ -45,8 +46,15 @@ internal sealed class StepList
     /// <summary>Returns the unclaimed steps of a kind that release 0.5 has left.</summary>
     public IReadOnlyList<RunStep> FormerOf(StepKind kind) => _unclaimed.GetValueOrDefault((kind, "", "")) ?? [];
 
+    /// <summary>
+    /// Whether a new command can follow from one that has failed before and has now taken effect, and replaces none that is left.
+    /// </summary>
+    public bool MayFollowRetry(RecordStep asked) => _retried.Exists(step => step.Answer is { HasResult: true })
+        && _unclaimed.GetValueOrDefault(KeyOf(asked))?.Exists(step => step.MustRecur) != true;
+
     public void Claim(RunStep step)
     {
+        if (step.IsDue || !step.Step.FirstId.IsEmpty) _retried.Add(step);
         _unclaimed[KeyOf(step.Step)].Remove(step);
         Missing -= step.MustRecur ? 1 : 0;
     }
@@ -77,10 +85,14 @@ internal sealed class StepList
     /// </summary>
     public IEnumerable<int> Due()
     {
-        var last = _all.FindLastIndex(step => step.MustRecur);
+        // A command that was sent again keeps its number, so only the order of the answers shows what came first.
+        int LastOf(Func<RunStep, bool> counts) => _all.Where(step => step.MustRecur && counts(step))
+            .Max(step => step.Answer is null ? int.MaxValue : (int?)step.Order) ?? 0;
+        var (lastEffect, lastUnrefused) = (LastOf(_ => true), LastOf(step => !step.IsRefused));
         return from step in _all
                where !step.IsDue && (step.IsLost ? !step.IsCommand
-                   : step.Answer?.IsFinal() == false || step.Step.Number > last)
+                   : step.IsRefused && step.IsCommand ? step.Order > lastUnrefused
+                   : step.Answer?.IsFinal() == false || step.Order > lastEffect)
                select step.Step.Number;
     }
 

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -52,7 +53,16 @@ internal static class DatedReminders
     /// <exception cref="ActorDefinitionException">The change leaves the actor too many.</exception>
     public static void RequireRoom(ActorJob job, ActorChange change)
     {
-        if (change.Steps.Any(step => step.RemindAt is not null) && After(job, change)!.Count > MaxPerActor)
+        if (change.Steps.All(step => step.RemindAt is null)) return;
+        static long SizeOf(IEnumerable<Reminder>? all) => all?.Sum(one => (long?)one.Dated?.CalculateSize()) ?? 0;
+        var (after, (limit, text)) = (After(job, change)!, job.Scheduler.Memory.Lowered(Changes.MaxBytes, "64 MiB"));
+
+        // They are stored with the state, as one value.
+        if (SizeOf(after) is var bytes && bytes > Math.Max(limit, Changes.Slack) && bytes > SizeOf(job.Before?.Reminders))
+            throw new ActorDefinitionException(
+                $"{job.Call.Type} would make the reminders of {job.Call.Kind} grow beyond {text}; its state is unchanged. Give "
+                + "them smaller arguments, or spread them over several actors.");
+        if (after.Count > MaxPerActor)
             throw new ActorDefinitionException(
                 $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period, and "
                 + "subscriptions; its state is unchanged. Keep the dates in the state, with one reminder for the next.");

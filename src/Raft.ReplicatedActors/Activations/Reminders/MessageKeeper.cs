@@ -49,7 +49,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         var (id, error) = (job.Record!.Id, job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
         var parked = new InboxMessage { Id = id, Lane = Lanes.Apart(id), Call = ContentOf(job, id), Record = id };
         (parked.Status, parked.Failures, parked.Since) = (InboxStatus.Parked, 1, sequencer.UtcNow().ToUnixTimeMilliseconds());
-        parked.Error = Shortened($"It has failed half done, and {job.CallerKey} has gone on without it. {error}");
+        parked.Error = Shortened($"It has ended half done, and {job.CallerKey} has gone on without it. {error}");
         parked.Steps.Add(job.Record.Taken);
         return parked;
     }
@@ -64,6 +64,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", IsRepeated = false, Effect = id };
         (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
         call.ClearRefusal();
+        if (job.IsRefusalKept) call.IfRefused = null;
         if (sequencer.Records.Keeps(job, isInInbox: true)) call.Awaited.Clear();
         if (job.IsDurable) return call.ToByteString();
 
@@ -114,6 +115,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         {
             // Members of an earlier release can't apply the status, nor move a message from one lane to another.
             var isKnown = store.Format >= Formats.Records;
+            if (job.Call.IfRefused is not null) kept.Error = $"It is half done, and its sender has its ifRefused. {kept.Error}";
             kept.Status = isKnown ? InboxStatus.Refused : InboxStatus.Parked;
             if (Lanes.ReminderOf(lane) is null && (isKnown || job.Retried is null)) kept.Lane = Lanes.Apart(id);
             return kept;

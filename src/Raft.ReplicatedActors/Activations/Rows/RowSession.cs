@@ -79,9 +79,9 @@ internal sealed class RowSession(HandlerScheduler scheduler, ActorKind kind, Act
     }
 
     public Exception NoRoom() => new ActorDefinitionException(
-        $"{kind.Name}.{job!.Signature} holds {Readable.Bytes(KeptBytes)} of elements, and a heap of "
-        + $"{Readable.Bytes(job.Host.Heap.HeapBytes)} has no room for more now. Read fewer in one call, or give all nodes more "
-        + "memory.");
+        $"{kind.Name}.{job!.Signature} holds {Readable.Bytes(KeptBytes)} of elements, and with all other calls a heap of "
+        + $"{Readable.Bytes(job.Host.Heap.HeapBytes)} has no room for more now. Make fewer calls at once, keep fewer elements in "
+        + "each, or give all nodes more memory.");
 
     public RowPage Read(KeyRange range, int count) => Read(range, count, _changes);
 

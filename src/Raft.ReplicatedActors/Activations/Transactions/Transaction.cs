@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Calls;
@@ -22,6 +23,7 @@ internal sealed class Transaction(ActorJob root, string? key)
     public const string Ended = "The transaction has ended.";
 
     private readonly HashSet<Activation> _changed = [];
+    private readonly HashSet<Activation> _counted = [];
     private volatile ImmutableHashSet<(string Sender, string Receiver)> _lanes = [];
 
     /// <summary>What <see cref="Changes"/> has, for the threads of the handlers.</summary>
@@ -29,6 +31,7 @@ internal sealed class Transaction(ActorJob root, string? key)
     private int _calls;
     private int _unanswered;
     private long _bytes;
+    private long _stateBytes;
 
     /// <summary>Why the transaction can't commit, whatever its handler does.</summary>
     private string? _failure;
@@ -65,6 +68,9 @@ internal sealed class Transaction(ActorJob root, string? key)
 
     /// <summary>The calls that have started or stopped timers; none if the transaction has failed.</summary>
     public List<ActorJob> TimerJobs { get; } = [];
+
+    /// <summary>It has each state before and after its change, and again while it is applied.</summary>
+    private long MaxStateBytes => Math.Max(Decisions.Changes.Slack, 3 * root.Host.Heap.MaxValueBytes);
 
     /// <summary>Whether an earlier call of an actor has left messages to another for the commit. Thread-safe.</summary>
     public bool HasMessages(string sender, string receiver) => _lanes.Contains((sender, receiver));
@@ -146,6 +152,7 @@ internal sealed class Transaction(ActorJob root, string? key)
     {
         if (IsOver) return Outcomes.Failed(Ended);
         _unanswered--;
+        if (_counted.Add(job.Activation) && (_stateBytes += job.After?.State.Length ?? 0) > MaxStateBytes) _failure ??= TooLarge();
         var caller = job.Inner!.Value.Caller;
         if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result)
         {
@@ -216,8 +223,14 @@ internal sealed class Transaction(ActorJob root, string? key)
     private static string NotAwaited(ActorJob job) =>
         $"{job.Call.Kind}.Handle({job.Call.Type}) returned before its calls did, so the transaction has no effect: await them.";
 
+    private string TooLarge() =>
+        $"The actors of the transaction have more than the {Readable.Bytes(MaxStateBytes)} that a heap of "
+        + $"{Readable.Bytes(root.Host.Heap.HeapBytes)} can take at once, so it has no effect. Call fewer, or smaller ones.";
+
     private void Accept(ActorJob caller, Call call, bool hasIdempotencyKey)
     {
+        if (Volatile.Read(ref _stateBytes) > MaxStateBytes) throw new ActorDefinitionException(TooLarge());
+
         // A group remembers one key for each entry, and that is the key of the transaction's own command.
         if (hasIdempotencyKey)
             throw new ActorDefinitionException(

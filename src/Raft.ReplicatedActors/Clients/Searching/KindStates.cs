@@ -45,7 +45,8 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
         SearchStates search, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
-        var (pages, sign) = (PagesOf(search = Completed(search)), search.ReadsDown ? -1 : 1);
+        using var pages = PagesOf(search = Completed(search));
+        var sign = search.ReadsDown ? -1 : 1;
         var open = new PriorityQueue<Cursor, string>(Comparer<string>.Create((a, b) => sign * string.CompareOrdinal(a, b)));
 
         // A loop that raises the values which it has found would meet its actors again, and without an end.
@@ -91,7 +92,8 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     public async Task<SearchTotals> TotalAsync(SearchStates search, SearchMode mode, CancellationToken cancellationToken)
     {
         await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
-        var (pages, totals) = (PagesOf(search = Completed(search)), default(SearchTotals));
+        using var pages = PagesOf(search = Completed(search));
+        var totals = default(SearchTotals);
         var open = new Queue<(IEnumerable<SlotSpan> Slots, string After)>([([SlotRange.All(router.Groups).ToSpan()], "")]);
         for (TimeSpan? since = null; open.TryDequeue(out var next);)
         {
@@ -110,16 +112,20 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     }
 
     /// <summary>Gets one page of one group.</summary>
-    public Task<StatePage> AskAsync(int group, SearchStates search, CancellationToken stop) =>
-        PagesOf(search).AskAsync(group, Completed(search), stop);
+    public async Task<StatePage> AskAsync(int group, SearchStates search, CancellationToken stop)
+    {
+        using var pages = PagesOf(search);
+        return await pages.AskAsync(group, Completed(search), stop).ConfigureAwait(false);
+    }
 
     /// <summary>Gets an actor from the group that has its slot; null if it does not exist.</summary>
     public async Task<StateMatch?> FindAsync(string name, int slot, bool omitsRows, CancellationToken stop)
     {
         var search = Completed(new SearchStates { Prefix = name, IsExact = true, Limit = 1, OmitsRows = omitsRows });
         var own = new SlotRange(slot, slot + 1).ToSpan();
-        var pages = await PagesOf(search).CoverAsync(search, [own], stop).ConfigureAwait(false);
-        return pages[0] is { States: [var found] } page ? new StateMatch(found, page) : null;
+        using var pages = PagesOf(search);
+        var covered = await pages.CoverAsync(search, [own], stop).ConfigureAwait(false);
+        return covered[0] is { States: [var found] } page ? new StateMatch(found, page) : null;
     }
 
     public object? Read(StateMatch match) => Use(match, versions.Read);

@@ -155,6 +155,123 @@ public sealed class ParkingTests : WorkerTests
         Assert.Equal(("paid", 10), (Now(Get("ann").AskAsync(work, new IdempotencyKey("key"))), CountOf("payer")));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_callee_that_a_refusal_has_cut_short_is_parked_if_its_caller_undoes(bool isParallel, bool rethrows)
+    {
+        var split = Split(isParallel);
+        _ = WorkAsync("ann", async (_, context) =>
+        {
+            try
+            {
+                return await context.Get<Worker>("bob").AskAsync(split);
+            }
+            catch (ActorRefusedException)
+            {
+                await context.Get<Worker>("payer").AskAsync(new Add(10));
+                if (rethrows) throw;
+                return "";
+            }
+        });
+        await Bank.DeliverAsync();
+
+        Assert.Equal(("bob", 10, 8), (Assert.Single(Failed()).Name, CountOf("payer"), CountOf("first")));
+    }
+
+    [Fact]
+    public void A_callee_that_has_undone_its_work_refuses_for_good()
+    {
+        var undoing = new Work(Script(async (_, context) =>
+        {
+            await context.Get<Worker>("first").AskAsync(new Add(8));
+            try
+            {
+                return $"{await context.Get<Worker>("second").AskAsync(new Add(-2))}";
+            }
+            catch (ActorRefusedException)
+            {
+                await context.Get<Worker>("first").AskAsync(new Add(-8));
+                throw;
+            }
+        }));
+
+        Now(WorkAsync("ann", async (_, context) => $"{await Task.WhenAny(context.Get<Worker>("bob").AskAsync(undoing))}"));
+
+        Assert.Empty(Failed());
+    }
+
+    [Fact]
+    public void A_resent_message_finishes_the_callee_that_a_refusal_has_cut_short()
+    {
+        var split = Split(isParallel: false);
+        Send((_, context) => context.Get<Worker>("bob").AskAsync(split));
+        var refused = Assert.Single(Failed());
+        Now(Get("second").AskAsync(new Add(3)));
+
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", refused.Id));
+
+        Assert.Equal((FailedMessageStatus.Refused, 8, 1, 0), (refused.Status, CountOf("first"), CountOf("second"), Failed().Count));
+    }
+
+    [Fact]
+    public async Task A_message_that_a_refusal_has_cut_short_is_listed_and_its_sender_is_told_once()
+    {
+        var split = Split(isParallel: false);
+        Now(WorkAsync("cat", (_, context) =>
+        {
+            context.Tell<Worker>("ann", split, ifRefused: new Add(1));
+            return Task.FromResult("");
+        }));
+        await Bank.DeliverAsync();
+        var (refused, told) = (Assert.Single(Failed()), CountOf("cat"));
+
+        Now(Bank.Inspector.Messages.DiscardAsync("Worker", "ann", refused.Id));
+        await Bank.DeliverAsync();
+
+        Assert.Contains("half done", refused.Error);
+        Assert.Equal((1, 1), (told, CountOf("cat")));
+    }
+
+    [Fact]
+    public void A_query_keeps_its_answer_once_a_command_has_taken_effect_at_its_second_attempt()
+    {
+        var withdraw = FailingOnce(state => state.Count -= 100);
+        var deposit = FailingOnce(state => state.Count += 100);
+        Now(Get("payer").AskAsync(new Add(100)));
+        Send(async (_, context) => await context.Get<Worker>("payer").AskAsync(new GetCount()) < 100
+            ? ""
+            : await context.Get<Worker>("payer").AskAsync(withdraw) + await context.Get<Worker>("payee").AskAsync(deposit));
+
+        Pass(TimeSpan.FromMinutes(1));
+        Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((0, 100, 0), (CountOf("payer"), CountOf("payee"), Failed().Count));
+    }
+
+    [Fact]
+    public void A_retry_sends_what_follows_from_a_command_that_has_now_succeeded()
+    {
+        Work[] withdrawals = [FailingOnce(state => state.Count++), new(Script((state, _) => Task.FromResult($"{++state.Count}")))];
+        Send(async (_, context) =>
+        {
+            var hasFailed = false;
+            foreach (var (at, withdraw) in withdrawals.Index())
+            {
+                var withdrawn = await Task.WhenAny(context.Get<Worker>("payer").AskAsync(withdraw));
+                if (withdrawn.IsFaulted) hasFailed = true;
+                else await context.Get<Worker>($"payee {at}").AskAsync(new Add(1));
+            }
+
+            return hasFailed ? throw new IOException() : "";
+        });
+
+        Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((2, 1, 1, 0), (CountOf("payer"), CountOf("payee 0"), CountOf("payee 1"), Failed().Count));
+    }
+
     [Fact]
     public void A_retry_that_leaves_out_a_stored_Once_is_parked()
     {
@@ -275,4 +392,23 @@ public sealed class ParkingTests : WorkerTests
         await context.Get<Worker>("stock").AskAsync(new Add(1));
         return $"{++state.Count}";
     }));
+
+    /// <summary>Its second receiver refuses, unless the test has given it enough.</summary>
+    private Work Split(bool isParallel) => new(Script(async (_, context) =>
+    {
+        Task Add(string to, int count) => context.Get<Worker>(to).AskAsync(new Add(count));
+        await (isParallel ? Task.WhenAll(Add("second", -2), Add("first", 8)) : Add("first", 8));
+        if (!isParallel) await Add("second", -2);
+        return "";
+    }));
+
+    private Work FailingOnce(Action<WorkerState> change)
+    {
+        var runs = 0;
+        return new(Script((state, _) =>
+        {
+            change(state);
+            return runs++ == 0 ? throw new IOException() : Task.FromResult("");
+        }));
+    }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -40,7 +41,7 @@ public sealed class Scripts
     public List<string> Seen { get; } = [];
 
     /// <summary>Returns a group that decides, with accounts and workers. Workers are placed by what precedes a slash.</summary>
-    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10) => new(
+    internal Bank NewBank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10, HeapBudget? heap = null) => new(
         options =>
         {
             options.Add<Worker>().PlaceBy<Worker>(name => name.Split('/')[0]);
@@ -48,7 +49,8 @@ public sealed class Scripts
         },
         maxActive,
         decides: true,
-        services: new ServiceCollection().AddSingleton(this).AddScoped<Tool>());
+        services: new ServiceCollection().AddSingleton(this).AddScoped<Tool>(),
+        heap: heap);
 }
 
 /// <summary>A scoped service.</summary>
@@ -101,7 +103,7 @@ public sealed class Worker(Scripts scripts, Tool tool) : ReplicatedActor<WorkerS
 /// <summary>Tests of a group with workers. Nothing runs beside the test, so an incomplete task waits for the test.</summary>
 public abstract class WorkerTests : IDisposable
 {
-    private protected WorkerTests() => Bank = Scripts.NewBank();
+    private protected WorkerTests(HeapBudget? heap = null) => Bank = Scripts.NewBank(heap: heap);
 
     protected Scripts Scripts { get; } = new();
 

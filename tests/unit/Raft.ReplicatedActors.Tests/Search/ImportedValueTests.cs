@@ -28,6 +28,10 @@ public sealed class ImportedValueTests
     [InlineData("Day", "'2027-01-05 10:00:00 UTC'", "'2027-01-05T10:00:00Z'")]
     [InlineData("Day", "'2027-01-05 10:00:00'", "'2027-01-05T10:00:00'")]
     [InlineData("Visits", "{'2027-01-05 10:00':['paid']}", "{'2027-01-05T10:00:00+00:00':[1]}")]
+    [InlineData("Days", "{'2027-01-05 10:00+00':1}", "{'2027-01-05T10:00:00.0000000Z':1}")]
+    [InlineData("Credits", "{'Ann':1,'Bob':2}", "{'Ann':1,'Bob':2}")]
+    [InlineData("Prices", "{'1.50':1}", "{'1.50':1}")]
+    [InlineData("Notes", "['a','A']", "['a','A']")]
     [InlineData("Stage", "'Paid'", "1")]
     [InlineData("Named", "'Paid'", "'Paid'")]
     [InlineData("Weight", "0.10000000000000001", "0.1")]
@@ -50,6 +54,14 @@ public sealed class ImportedValueTests
     [InlineData("'At':'05/01/2027'", "Order.At needs a date such as")]
     [InlineData("'At':'2027-02-30'", "Order.At needs a date such as")]
     [InlineData("'At':'2027-01-05T10:00:00.123456789Z'", "Order.At can keep 7 digits")]
+    [InlineData("'Days':{'2027-01-05T10:00:00+05:00':1}", "A key of Order.Days has an offset")]
+    [InlineData("'Days':{'01/02/2027':1}", "Order.Days needs a date such as")]
+    [InlineData("'Prices':{'1,5':1}", "A key of Order.Prices needs a number")]
+    [InlineData("'Prices':{'1.00000000000000000000000000000001':1}", "A key of Order.Prices can't keep all digits")]
+    [InlineData("'Credits':{'Ann':1,'ann':2}", "Order.Credits ignores case")]
+    [InlineData("'Wait':'3600'", "Order.Wait needs a duration such as")]
+    [InlineData("'Wait':'1 day 02:00:00'", "Order.Wait needs a duration such as")]
+    [InlineData("'Photo':'\\\\x01'", "Order.Photo needs Base64")]
     [InlineData("'Stage':'Lost'", "Order.Stage needs one of New, Paid")]
     [InlineData("'Weight':9007199254740993", "Order.Weight can't keep all digits")]
     public async Task A_value_that_would_change_is_refused_with_its_member(string members, string why)
@@ -68,6 +80,17 @@ public sealed class ImportedValueTests
         await copy.Bank.Inspector.States.ImportAsync("Thing", [line]);
 
         Assert.Equal("""["gift",19.99]""", copy.Read("a", order => new object[] { order.Tags[0], order.Price }));
+    }
+
+    [Fact]
+    public async Task A_local_date_of_an_export_stays_local()
+    {
+        await ImportAsync(
+            "{'name':'a','version':1,'state':{'Day':'2027-01-05T00:00:00+05:00','Days':{'2027-01-05T00:00:00+05:00':1}}}");
+
+        Assert.Equal(
+            "true",
+            _things.Read("a", order => order.Day?.Kind == DateTimeKind.Local && order.Days.ContainsKey(new(2027, 1, 5))));
     }
 
     [Fact]
@@ -94,6 +117,11 @@ public sealed class ImportedValueTests
         public DateTime? Day { get; set; }
         public Stage Stage { get; set; }
         [JsonConverter(typeof(JsonStringEnumConverter))] public Stage Named { get; set; }
+        public TimeSpan Wait { get; set; }
+        public byte[]? Photo { get; set; }
+        public Dictionary<string, int> Credits { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+        public StoredDictionary<DateTime, int> Days { get; } = [];
+        public StoredDictionary<decimal, int> Prices { get; } = [];
         public double Weight { get; set; }
         public List<string>? Notes { get; set; } = [];
         public Dictionary<DateTimeOffset, List<Stage>> Visits { get; } = [];
