@@ -4,14 +4,12 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
 using Raft.Actors.Configuration;
 using Raft.Actors.Telemetry;
 using Raft.Hosting.Settings;
 using Raft.Hosting.Web;
-using Raft.ReplicatedActors.Runtime;
 
 namespace Raft.Hosting;
 
@@ -86,7 +84,6 @@ public static class RaftHostExtensions
         RaftLogger.KeepFormerLevels(services);
         services.ConfigureOpenTelemetryMeterProvider(metrics => metrics.AddMeter(RaftTelemetry.Name));
         services.ConfigureOpenTelemetryTracerProvider(traces => traces.AddSource(RaftTelemetry.Name));
-        services.AddSingleton(all => new HostShutdown(all.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout));
 
         // A host reads its options when it is built, so that is also when a wrong setting is refused.
         services.AddOptions<HostOptions>().PostConfigure<BuiltSettings>((host, built) =>

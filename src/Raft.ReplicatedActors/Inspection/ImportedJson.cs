@@ -101,7 +101,8 @@ internal sealed partial class ImportedJson
         string[] keys = value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject().Select(entry => entry.Name)]
             : value.ValueKind != JsonValueKind.Array ? []
             : [.. value.EnumerateArray().Where(one => one.ValueKind == JsonValueKind.String).Select(one => one.GetString()!)];
-        if (keys.Distinct(StringComparer.OrdinalIgnoreCase).Count() == keys.Length || JsonMarshal.GetRawUtf8Value(value)[1] == '\t'
+        if (keys.Distinct(StringComparer.OrdinalIgnoreCase).Count() == keys.Length
+            || JsonMarshal.GetRawUtf8Value(value)[1] == '\t'
             || UserCode.OrDefault(() => property.Get!(owner.Json.CreateObject!())) is not { } initial
             || KeyComparison.Of(initial)?.Comparer is not IEqualityComparer<string> comparer)
             return;

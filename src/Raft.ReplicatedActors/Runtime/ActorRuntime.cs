@@ -173,7 +173,7 @@ internal sealed class ActorRuntime : ISetHost
 
     /// <summary>The rest of the host's time for a shutdown is for the transfer and the snapshots.</summary>
     internal static TimeSpan DrainTimeOf(IServiceProvider services) =>
-        services.GetService<HostShutdown>()?.Timeout is { Ticks: >= 0, TotalDays: < 1 } time
+        HostShutdown.TimeoutIn(services) is { Ticks: >= 0, TotalDays: < 1 } time
             ? time * 2 / 3
             : ActorHost.DefaultDrainTime;
 

@@ -152,7 +152,8 @@ internal sealed class Transaction(ActorJob root, string? key)
     {
         if (IsOver) return Outcomes.Failed(Ended);
         _unanswered--;
-        if (_counted.Add(job.Activation) && (_stateBytes += job.After?.State.Length ?? 0) > MaxStateBytes) _failure ??= TooLarge();
+        if (_counted.Add(job.Activation) && (_stateBytes += job.After?.State.Length ?? 0) > MaxStateBytes)
+            _failure ??= TooLarge();
         var caller = job.Inner!.Value.Caller;
         if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result)
         {

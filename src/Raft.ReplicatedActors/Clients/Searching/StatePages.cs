@@ -130,7 +130,7 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
             }
 
             if (router.Retry.Clock() - began >= router.Retry.Timeout)
-                throw new OverloadedException("This process has no memory for a further search of large states. Try again later.");
+                throw new OverloadedException("This process has no memory for a further large page. Try again later.");
         }
     }
 

@@ -108,6 +108,7 @@ public sealed class ClusterTests
         var backup = await new ServiceBackupTaking(groups, node: null, isStale: false).OpenAsync(default).WaitAsync(Patience);
 
         Assert.InRange(backup.Groups.Count, count, count + 1);
+        Assert.Equal(TimeSpan.FromSeconds(2), Runtime.ActorRuntime.DrainTimeOf(host.Services));
         await host.StopAsync();
     }
 

@@ -212,7 +212,8 @@ public sealed class ParkingTests : WorkerTests
 
         Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", refused.Id));
 
-        Assert.Equal((FailedMessageStatus.Refused, 8, 1, 0), (refused.Status, CountOf("first"), CountOf("second"), Failed().Count));
+        Assert.Equal(FailedMessageStatus.Refused, refused.Status);
+        Assert.Equal((8, 1, 0), (CountOf("first"), CountOf("second"), Failed().Count));
     }
 
     [Fact]
@@ -253,7 +254,8 @@ public sealed class ParkingTests : WorkerTests
     [Fact]
     public void A_retry_sends_what_follows_from_a_command_that_has_now_succeeded()
     {
-        Work[] withdrawals = [FailingOnce(state => state.Count++), new(Script((state, _) => Task.FromResult($"{++state.Count}")))];
+        Work[] withdrawals =
+            [FailingOnce(state => state.Count++), new(Script((state, _) => Task.FromResult($"{++state.Count}")))];
         Send(async (_, context) =>
         {
             var hasFailed = false;
