@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Raft.Actors.Archives;
@@ -28,10 +29,16 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key)
         }
     }
 
+    /// <summary>A bucket with Object Lock needs a checksum, and all servers know this one.</summary>
+#pragma warning disable CA5351 // The protocol prescribes it, and it protects no secret.
+    private static string DigestOf(ArraySegment<byte> part) => Convert.ToBase64String(MD5.HashData(part));
+#pragma warning restore CA5351
+
     private async Task PutAsync(IAsyncEnumerable<ArraySegment<byte>> parts, CancellationToken stop)
     {
         var request = new PutObjectRequest { BucketName = bucket, Key = key, IfNoneMatch = "*", UseChunkEncoding = false };
-        request.InputStream = (await parts.SingleAsync(stop).ConfigureAwait(false)).AsStream();
+        var whole = await parts.SingleAsync(stop).ConfigureAwait(false);
+        (request.InputStream, request.MD5Digest) = (whole.AsStream(), DigestOf(whole));
         await client.PutObjectAsync(request, stop).ConfigureAwait(false);
     }
 
@@ -64,6 +71,7 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key)
             PartNumber = number,
             PartSize = part.Count,
             InputStream = part.AsStream(),
+            MD5Digest = DigestOf(part),
             UseChunkEncoding = false,
         };
         return new PartETag(number, (await client.UploadPartAsync(request, stop).ConfigureAwait(false)).ETag);

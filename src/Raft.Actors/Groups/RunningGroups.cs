@@ -48,6 +48,9 @@ internal sealed class RunningGroups : IExtension
     /// <summary>For how long a leader lets its handlers end before a transfer, by the settings of this process.</summary>
     public TimeSpan HandlerTime { get; set; }
 
+    /// <summary>What a shutdown waits for when all work has ended, while the leaders still lead.</summary>
+    public Func<Task> AfterWork { get; set; } = () => Task.CompletedTask;
+
     /// <summary>The groups of an ActorSystem.</summary>
     public static RunningGroups Of(ActorSystem system) => system.GetOrAdd(own => new RunningGroups(own));
 
@@ -102,6 +105,7 @@ internal sealed class RunningGroups : IExtension
     {
         await EndWorkAsync().ConfigureAwait(false);
         await Task.WhenAll(_groups.Values.Select(group => group.DrainHandlersAsync())).ConfigureAwait(false);
+        await AfterWork().ConfigureAwait(false);
         return Done.Instance;
     }
 

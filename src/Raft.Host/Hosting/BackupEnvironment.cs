@@ -29,10 +29,13 @@ internal static class BackupEnvironment
             throw new BadVariableException($"{Key} is empty, so backups would not be encrypted. Give it a value, or unset it.");
         Require(To, new RaftBackupOptions { To = to });
         if (key is not null) Require(Key, ForReading(to, variables));
+        var times = new RaftBackupOptions { To = to };
+        (times.Every, times.Keep) = (every ?? times.Every, keep ?? times.Keep);
+        Require("RAFT_BACKUP_KEEP", times);
         return backup =>
         {
             (backup.To, backup.Key, backup.RestoreIfEmpty, backup.IsOfNodeProgram) = (to, key, restores, true);
-            (backup.Every, backup.Keep) = (every ?? backup.Every, keep ?? backup.Keep);
+            (backup.Every, backup.Keep) = (times.Every, times.Keep);
         };
     }
 

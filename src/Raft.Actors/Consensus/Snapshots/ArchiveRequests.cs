@@ -51,6 +51,7 @@ internal sealed class ArchiveRequests(
             HasEntries = state.Log.LastIndex > LogIndex.Zero,
             AwaitsReadmission = state.Members.AwaitsReadmission,
             HasDiverged = machine.HasDiverged,
+            RestorableAge = _restorable.Oldest is null ? null : node.Now - _restorable.At,
             Tags = node.Settings.Attached.Archiving?.Tags.Add(get.Tags) ?? [],
         };
 

@@ -42,6 +42,9 @@ internal sealed record CommitPosition(NodeId NodeId, ClusterId Cluster, Term Ter
 
     public bool HasDiverged { get; init; }
 
+    /// <summary>Only within the node's process: the age of the last state that can be restored; null if it knows none.</summary>
+    public TimeSpan? RestorableAge { get; init; }
+
     /// <inheritdoc cref="ArchiveTags"/>
     public IReadOnlyList<long> Tags { get; init; } = [];
 

@@ -18,10 +18,10 @@ public static class RaftArchive
 
     /// <inheritdoc cref="ArchiveContents.FindAsync" path="/exception"/>
     internal static async Task<RestorePlan> FindAsync(
-        RaftBackupOptions backups, DateTimeOffset? at, int? history, CancellationToken stop)
+        RaftBackupOptions backups, DateTimeOffset? at, int? history, CancellationToken stop, int? span = null)
     {
         var contents = await ArchiveContents.ReadAsync(BucketOf(backups), stop).ConfigureAwait(false);
-        return await contents.FindAsync(at, history, stop).ConfigureAwait(false);
+        return await contents.FindAsync(at, history, stop, span).ConfigureAwait(false);
     }
 
     internal static Bucket BucketOf(RaftBackupOptions backups)

@@ -39,6 +39,7 @@ public sealed class RaftBackupOptions
             : Key?.Trim().Length < MinKeyLength
                 ? $"The key of the backups needs at least {MinKeyLength} random characters, as from: openssl rand -hex 32."
             : !IsPlausible(Every) || !IsPlausible(Keep) ? "Every and Keep of the backups must be from a second to 100 years."
+            : Keep < Every ? "Keep of the backups must not be shorter than Every. Write it in days, such as 90d; m means minutes."
             : null;
         return problem is null ? Store ?? BackupStores.Open(To!) : throw new RaftConfigurationException(problem);
     }

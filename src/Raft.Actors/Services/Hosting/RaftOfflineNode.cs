@@ -55,6 +55,16 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// </summary>
     public bool IsDrill { get; set; }
 
+    /// <summary>
+    /// Which of the <see cref="BackupHistory.Spans"/> a restore takes, from 1. It is needed only if a wrong clock has given
+    /// several of them the same dates.
+    /// </summary>
+    public int? Span
+    {
+        get;
+        set => field = value is not < 1 ? value : throw new ArgumentOutOfRangeException(nameof(value), "Spans count from 1.");
+    }
+
     internal OfflineJournals Journals => new(_system, _node);
 
     /// <summary>Opens the journal.</summary>
@@ -142,7 +152,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(members);
         var others = OthersIn(members);
-        var plan = await RaftArchive.FindAsync(backups, at, history, cancellationToken).ConfigureAwait(false);
+        var plan = await RaftArchive.FindAsync(backups, at, history, cancellationToken, Span).ConfigureAwait(false);
         var groups = Journals.WithConfiguredIds(await plan.ReadGroupsAsync(cancellationToken).ConfigureAwait(false));
         await Journals.WriteAsync(plan, groups, NewCluster(groups[0], others), isTrusted: false, cancellationToken)
             .ConfigureAwait(false);

@@ -8,6 +8,7 @@ using Raft.Actors.Archives.Reading;
 using Raft.Actors.Archives.Writing;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 
@@ -25,8 +26,8 @@ internal sealed class BackupSetup(RaftBackupOptions options) : Setup
 /// <summary>The automatic backups of one process: the restore before its groups start, and the archiver afterwards.</summary>
 internal sealed class ServiceBackups
 {
-    /// <summary>A phase of Akka's shutdown may take 5 s.</summary>
-    private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(4);
+    /// <summary>Handlers may have used two thirds of the 30 s that a host has for its stop.</summary>
+    private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(6);
 
     private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
 
@@ -118,11 +119,7 @@ internal sealed class ServiceBackups
         if (Interlocked.Exchange(ref _isStarted, 1) == 1) return;
         var archiver = new Archiver(_service, _setup.Bucket, _setup.Options);
         _ = (_listening.Value, archiver.RunAsync(_stopping));
-        CoordinatedShutdown.Get(_system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-backup", async () =>
-        {
-            await archiver.FlushAsync(FlushTime, _stopping).ConfigureAwait(false);
-            return Akka.Done.Instance;
-        });
+        RunningGroups.Of(_system).AfterWork = () => archiver.FlushAsync(FlushTime, _stopping);
     }
 
     private async Task<bool?> HasDataAsync()

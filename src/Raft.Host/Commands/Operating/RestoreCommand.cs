@@ -29,7 +29,10 @@ internal static class RestoreCommand
         members.Required = true;
         var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: accept a backup with no valid signature." };
         var group = new Option<string>("--group") { Description = "For a backup of one group of a service: the group's name." };
-        var (at, history) = (AtOption(), HistoryOption());
+        var at = AtOption();
+        var history = NumberOption(
+            "--history", "For an address to which several services have written: the number that raft backups shows.");
+        var span = NumberOption("--span", "After a wrong clock: which of a history's rows in raft backups is meant, from 1.");
         var drill = new Option<bool>("--drill") { Description = "Make a copy that never runs effects, reminders or backups." };
         var floor = new FloorOptions();
         var command = new Command(
@@ -37,7 +40,7 @@ internal static class RestoreCommand
             "Start a new cluster from a backup. Don't use it for a single node of a running cluster: raft members replace does "
             + "that.")
         {
-            file, data, members, at, history, drill, trust, group, floor.Index, floor.Term,
+            file, data, members, at, history, span, drill, trust, group, floor.Index, floor.Term,
         };
         return command.SetReportingAction(async (parsed, cancellationToken) =>
         {
@@ -47,6 +50,7 @@ internal static class RestoreCommand
             {
                 At = parsed.GetValue(at) is { } time ? RestoreTime.Parse(time) : null,
                 History = parsed.GetValue(history),
+                Span = parsed.GetValue(span),
                 IsDrill = parsed.GetValue(drill),
             };
             var run = new RestoreRun(request, variables, parsed.InvocationConfiguration);
@@ -61,11 +65,11 @@ internal static class RestoreCommand
         HelpName = "TIME",
     }.Refusing(Checks.Parses(RestoreTime.Parse, "--at: "));
 
-    private static Option<int?> HistoryOption() => new Option<int?>("--history")
+    private static Option<int?> NumberOption(string name, string description) => new Option<int?>(name)
     {
-        Description = "For an address to which several services have written: the number that raft backups shows.",
+        Description = description,
         HelpName = "N",
-    }.Refusing(text => int.TryParse(text, out var number) && number > 0 ? null : "--history must be a positive whole number.");
+    }.Refusing(text => int.TryParse(text, out var number) && number > 0 ? null : $"{name} must be a positive whole number.");
 }
 
 /// <summary>The arguments of <c>raft restore</c>.</summary>
@@ -80,6 +84,8 @@ internal sealed record RestoreRequest(string Folder, NodeId[] Members, bool IsTr
     public DateTimeOffset? At { get; init; }
 
     public int? History { get; init; }
+
+    public int? Span { get; init; }
 
     public bool IsDrill { get; init; }
 }

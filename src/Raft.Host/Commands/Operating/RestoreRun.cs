@@ -52,7 +52,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
         : request.At is { } at && at > DateTimeOffset.UtcNow
             ? $"{BackupsText.Time(at)} is in the future; a time without a zone is UTC. For the newest point, leave --at out."
         : isAddress && request.Group is not null ? "--group is for a file; automatic backups restore all groups together."
-        : !isAddress && (request.At is not null || request.History is not null)
+        : !isAddress && (request.At is not null || request.History is not null || request.Span is not null)
             ? $"--at and --history need the address of automatic backups, and {source} is neither a folder nor a bucket."
         : null;
 
@@ -98,7 +98,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
     {
         var options = BackupEnvironment.ForReading(address, variables);
         var point = await _progress.GetAsync(
-            "Finding the point", () => RaftArchive.FindAsync(options, request.At, request.History, stop));
+            "Finding the point", () => RaftArchive.FindAsync(options, request.At, request.History, stop, request.Span));
         var found = await _progress.GetAsync("Finding the groups", () => point.ReadGroupsAsync(stop));
         using var target = new RestoreFolder(request.Folder);
         await using (var folder = Open(target, !point.History.Mark.IsOfNodeProgram))

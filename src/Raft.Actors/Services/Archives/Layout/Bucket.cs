@@ -9,6 +9,7 @@ namespace Raft.Actors.Archives.Layout;
 internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, CancellationToken, Task> pause)
 {
     private const int ReadBytes = 64 << 10;
+    private const int MaxDownloads = 5;
 
     /// <summary>A store may take in so much before it sends it, at no less than this rate.</summary>
     private const int BufferedBytes = 32 << 20;
@@ -97,7 +98,31 @@ internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, Can
     /// <summary>CancelAsync would continue in the thread pool, which a simulation must stay out of.</summary>
     private static void Cancel(CancellationTokenSource source) => source.Cancel();
 
+    /// <summary>No SDK repeats a download that breaks. Objects never change, so the next one can skip the same bytes.</summary>
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> PartsAsync(string name, [EnumeratorCancellation] CancellationToken stop)
+    {
+        for (var (given, attempt) = (0L, 1); ; attempt++)
+        {
+            var parts = DownloadAsync(name, stop).GetAsyncEnumerator(stop);
+            await using var ending = parts.ConfigureAwait(false);
+            for (var read = 0L; ; given = Math.Max(given, read += parts.Current.Length))
+            {
+                try
+                {
+                    if (!await parts.MoveNextAsync().ConfigureAwait(false)) yield break;
+                }
+                catch (IOException) when (read > 0 && attempt < MaxDownloads)
+                {
+                    break;
+                }
+
+                if (read + parts.Current.Length > given) yield return parts.Current[(int)Math.Max(0, given - read)..];
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> DownloadAsync(
+        string name, [EnumeratorCancellation] CancellationToken stop)
     {
         using var call = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var content = await WithinAsync(store.OpenAsync(name, call.Token), call).ConfigureAwait(false)

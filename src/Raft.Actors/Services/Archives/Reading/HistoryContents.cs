@@ -30,6 +30,9 @@ internal sealed class HistoryContents(StoredHistory history)
 
     public long To => _header.Generations.LastOrDefault()?.To ?? history.Mark.Began;
 
+    /// <summary>Why the storage has not given its objects, as a sentence; null if it has.</summary>
+    public string? Failure { get; init => _problem = field = value; }
+
     public static async Task<HistoryContents> ReadAsync(StoredHistory history, CancellationToken stop)
     {
         var (contents, last) = (new HistoryContents(history), 0L);
@@ -81,10 +84,34 @@ internal sealed class HistoryContents(StoredHistory history)
     }
 
     /// <summary>Returns the last point that is not after a date. It never takes an older one for one that is lost.</summary>
-    /// <exception cref="InvalidDataException">The date is not in a span.</exception>
-    public async Task<RestorePlan> FindAsync(long date, CancellationToken stop)
+    /// <param name="date">The date.</param>
+    /// <param name="span">The number of the span, from 1; null if only one can be meant.</param>
+    /// <param name="stop">Stops reading.</param>
+    /// <exception cref="InvalidDataException">The date is in no span, or in several.</exception>
+    public async Task<RestorePlan> FindAsync(long date, int? span, CancellationToken stop)
     {
-        var at = _whole.FindLastIndex(one => one.From <= date);
+        var spans = Describe().Spans;
+        if (span > spans.Count) throw new InvalidDataException($"History {history.Number} has no span {span}.");
+        if (span is { } named && date == long.MaxValue) date = spans[named - 1].To.ToUnixTimeMilliseconds();
+        var number = 0;
+        var numbers = _whole.ConvertAll(one => one.FollowsGap ? ++number : number);
+        var at = Enumerable.Range(0, _whole.Count)
+            .LastOrDefault(i => _whole[i].From <= date && numbers[i] == (span ?? numbers[i]), defaultValue: -1);
+        var plan = await FindInAsync(date, at, stop).ConfigureAwait(false);
+
+        // The clock has gone back if an earlier span has later dates.
+        var rivals = spans.Take(numbers[at]).Index()
+            .Where(one => one.Item.From.ToUnixTimeMilliseconds() <= date && one.Item.To >= plan.Date)
+            .Select(one => $"--span {one.Index + 1} from {TextOf(one.Item.From.ToUnixTimeMilliseconds())} to "
+                + TextOf(one.Item.To.ToUnixTimeMilliseconds()))
+            .ToList();
+        return span is not null || date == long.MaxValue || rivals.Count == 1 ? plan : throw new InvalidDataException(
+            $"A clock was wrong, so {TextOf(date)} can mean several points of history {history.Number}. Choose one of these, "
+            + $"which were written in this order: {string.Join("; ", rivals)}.");
+    }
+
+    private async Task<RestorePlan> FindInAsync(long date, int at, CancellationToken stop)
+    {
         var (found, next) = (_whole.ElementAtOrDefault(at), _whole.ElementAtOrDefault(at + 1));
         var endsEarly = next?.FollowsGap ?? (_hasDamagedEnd || found?.To != To);
         if (found is null || (date > found.To && endsEarly))

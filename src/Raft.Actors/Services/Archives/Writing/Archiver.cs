@@ -36,13 +36,31 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
         }
     }
 
-    /// <summary>Waits until what is committed now can be restored, if this process archives, but no longer than a time.</summary>
+    /// <summary>
+    /// Waits until what is committed now can be restored, but no longer than a time. A follower waits too, because the leader
+    /// needs a majority for that point, and tells it of each.
+    /// </summary>
     public async Task FlushAsync(TimeSpan limit, CancellationToken stop)
     {
-        if (_state is not { } state) return;
-        state.IsHurried = true;
-        for (var began = service.Now; !(state.Restorable?.Began >= began) && service.Now - began < limit;)
-            await service.PauseAsync(Tick / 10, stop).ConfigureAwait(false);
+        for (var began = service.Now; ; await service.PauseAsync(Tick / 5, stop).ConfigureAwait(false))
+        {
+            var (state, waited) = (_state, service.Now - began);
+            state?.IsHurried = true;
+            var own = await service.First.TryAskAsync<CommitPosition>(service.Self, new GetCommitPosition(), stop)
+                .ConfigureAwait(false);
+            var age = service.Now - state?.Restorable?.Began ?? own?.RestorableAge;
+            if (own?.Cluster.IsDrill() != false || age <= waited)
+            {
+                if (state is not null) Report(state, problems: [], stop);
+                return;
+            }
+
+            // A follower of an archiver that is stuck or gone would only delay its stop.
+            if (waited < limit && (state is not null || age < AlarmAfter + waited)) continue;
+            var writes = age is { } time ? $"the writes of the last {(int)time.TotalSeconds} s" : "any write";
+            service.Log.Warning("{Node} stops, and {Address} may lack {Writes}.", service.Self, bucket.Address, writes);
+            return;
+        }
     }
 
     /// <summary>CancelAsync would continue in the thread pool, which a simulation must stay out of.</summary>

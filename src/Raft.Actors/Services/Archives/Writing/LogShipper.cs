@@ -149,7 +149,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Mark.Equals(history.Mark)
             && intact.Generation == header.Current?.Generation)
-            draft.Expire(before: service.UtcNow - options.Keep);
+            draft.Expire(options.Keep, service.UtcNow);
         if (!await history.IsThereAsync(stop).ConfigureAwait(false)) return false;
         if (!await history.TryAppendAsync(header, draft.Body, stop).ConfigureAwait(false)) return false;
 

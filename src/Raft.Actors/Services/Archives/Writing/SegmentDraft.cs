@@ -91,6 +91,7 @@ internal sealed class SegmentDraft
             group.Last = known?.Last ?? RaftCodec.ToProto(now.Last);
             (group.PointIndex, group.BaseFrom) = (known?.PointIndex ?? 0, known?.BaseFrom ?? group.Last.Index);
             (group.Build, group.BuildFrom) = (known?.Build ?? now.Leader.ApplyBuild, known?.BuildFrom ?? 0);
+            group.Elapsed = known?.Elapsed ?? Header.Elapsed;
             if (now.Leader.ApplyBuild is not 0 and var build && build != group.Build) OnNewBuild(group, build, now.Last);
             if (known is null) Begun.Add(now.Id);
             else group.Tail.Add(known.Tail);
@@ -128,6 +129,8 @@ internal sealed class SegmentDraft
     {
         var run = new EntryRun { Group = group, Entries = EntriesCodec.Encode(entries), LastIndex = entries[^1].Index.Value };
         Body.Runs.Add(run);
+        this[group].Elapsed += (long)(entries[^1].Time - RaftCodec.FromProto(this[group].Last).Time).TotalMilliseconds;
+        Header.Elapsed = Math.Max(Header.Elapsed, this[group].Elapsed);
         (this[group].Last, _bytes) = (RaftCodec.ToProto(entries[^1].Point), _bytes + run.Entries.Length);
         var tail = this[group].Tail;
         foreach (var entry in entries.TakeLast(GroupCut.TailLength)) tail.Insert(0, GroupCut.HashOf(entry));
@@ -159,10 +162,13 @@ internal sealed class SegmentDraft
         if (isLong || Header.Generations[^1].From <= olderThan.ToUnixTimeMilliseconds()) BeginGeneration();
     }
 
-    /// <summary>Gives up the generations that no restore to a date or a later one needs.</summary>
-    public void Expire(DateTimeOffset before)
+    /// <summary>Gives up the generations that no restore within a time needs, both by the date and by the log time.</summary>
+    public void Expire(TimeSpan keep, DateTimeOffset now)
     {
-        while (Header.Generations.Count > MinGenerations && Header.Generations[1].From <= before.ToUnixTimeMilliseconds())
+        // A generation is older than those after it, whatever its date.
+        bool IsOld(ArchiveGeneration one) =>
+            one.From <= (now - keep).ToUnixTimeMilliseconds() && Header.Elapsed - one.Elapsed >= keep.TotalMilliseconds;
+        while (Header.Generations.Count > MinGenerations && Header.Generations.Skip(1).Any(IsOld))
             Header.Generations.RemoveAt(0);
     }
 
@@ -213,7 +219,8 @@ internal sealed class SegmentDraft
         }
 
         if (generation.FirstSegment > 0 || !IsFarAheadOf(cut)) point.Date = Math.Max(point.Date, NewestDate + 1);
-        if (generation.FirstSegment == 0) (generation.From, generation.FirstSegment) = (point.Date, Header.Number);
+        if (generation.FirstSegment == 0)
+            (generation.From, generation.FirstSegment, generation.Elapsed) = (point.Date, Header.Number, Header.Elapsed);
         (generation.To, generation.LastSegment) = (point.Date, Header.Number);
         Header.Points.Add(point);
         Header.IsBehind = Header.Groups.Any(group => group.PointIndex < group.Last.Index);

@@ -61,6 +61,28 @@ public sealed class DamagedArchiveTests
         Assert.Equal("ab", await _storage.RestoreAsync(key: "new"));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("key")]
+    public async Task A_restore_goes_on_after_a_download_has_broken(string? key)
+    {
+        new FakeService(_storage, new string('a', 300)) { Options = { Key = key } }.Start().Write("b");
+        _storage.BreaksDownloads = true;
+
+        Assert.Equal(new string('a', 300) + "b", await _storage.RestoreAsync(key: key));
+    }
+
+    [Fact]
+    public async Task A_former_history_that_is_offline_is_not_taken_for_replaced_and_blocks_no_other()
+    {
+        new FakeService(_storage, "ab").Start().Kill();
+        new FakeService(_storage, "c").Start();
+        _storage.Offline = "000001/";
+
+        Assert.Contains("1 can't be read (It is offline)", await _storage.RefusalAsync(), StringComparison.Ordinal);
+        Assert.Equal("c", await _storage.RestoreAsync(history: 2));
+    }
+
     private void Damage(string name, string part)
     {
         if (part == "length") _storage.Objects[name] = _storage.Objects[name][..^1];

@@ -57,7 +57,12 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public TimeSpan Now => storage.Now;
 
-    public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch.AddYears(57) + Now;
+    public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch.AddYears(57) + Now + ClockError;
+
+    public TimeSpan ClockError { get; set; }
+
+    /// <summary>The log time between two entries.</summary>
+    public TimeSpan Pace { get; init; }
 
     ILoggingAdapter IArchivedService.Log => this;
 
@@ -114,7 +119,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Warnings += message;
 
-    private LogPoint PointAt(long index) => new(new LogIndex(index), Term, LogTime);
+    private LogPoint PointAt(long index) => new(new LogIndex(index), Term, LogTime + (index * Pace));
 
     private object Answer(object message)
     {
@@ -131,7 +136,10 @@ internal sealed class FakeService(FakeStorage storage, string letters)
                 };
             case ReadCommitted { After.Value: var after, To.Value: var to }:
                 var entries = Letters[(int)after..(int)to].Select(
-                    (letter, i) => new LogEntry(new LogIndex(after + i + 1), Term, EntryKind.Command, new[] { (byte)letter }));
+                    (letter, i) => new LogEntry(new LogIndex(after + i + 1), Term, EntryKind.Command, new[] { (byte)letter })
+                    {
+                        Time = PointAt(after + i + 1).Time,
+                    });
                 return after < Dropped ? new CommittedEntries(null, []) : new CommittedEntries(PointAt(after), [.. entries]);
             case ReadSnapshot:
                 var state = Encoding.ASCII.GetBytes(Letters + OnlyInSnapshot);

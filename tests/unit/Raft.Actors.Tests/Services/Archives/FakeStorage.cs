@@ -11,6 +11,7 @@ namespace Raft.Actors.Tests.Archives;
 internal sealed class FakeStorage : IBackupStore
 {
     private readonly PriorityQueue<TaskCompletionSource, (TimeSpan At, int Order)> _timers = new();
+    private readonly HashSet<string> _opened = [];
     private int _numbers;
 
     public string Address => "the store";
@@ -19,6 +20,20 @@ internal sealed class FakeStorage : IBackupStore
 
     /// <summary>The start of the names that can't be written; null for none.</summary>
     public string? Refused { get; set; }
+
+    /// <summary>The start of the names that can't be read; null for none.</summary>
+    public string? Offline { get; set; }
+
+    /// <summary>Whether the next download of each object breaks in its middle.</summary>
+    public bool BreaksDownloads
+    {
+        get;
+        set
+        {
+            field = value;
+            _opened.Clear();
+        }
+    }
 
     public TimeSpan Now { get; private set; }
 
@@ -51,9 +66,9 @@ internal sealed class FakeStorage : IBackupStore
     }
 
     /// <summary>Returns the state of the last group of a <see cref="FakeService"/>, and a line for each warning.</summary>
-    public async Task<string> RestoreAsync(int? history = null, DateTimeOffset? at = null, string? key = null)
+    public async Task<string> RestoreAsync(int? history = null, DateTimeOffset? at = null, string? key = null, int? span = null)
     {
-        var plan = await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default);
+        var plan = await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default, span);
         var (group, state) = ((await plan.ReadGroupsAsync(default))[^1].Journal.Group, default(string));
         while (state is null) state = await plan.TryReadBaseAsync(group, ReadAsync, default);
         await foreach (var (_, entries) in plan.ReadLogAsync(default).Where(run => run.Group == group))
@@ -80,10 +95,20 @@ internal sealed class FakeStorage : IBackupStore
     }
 
     public Task<Stream?> OpenAsync(string name, CancellationToken cancellationToken) =>
-        Task.FromResult<Stream?>(Objects.TryGetValue(name, out var bytes) ? new MemoryStream(bytes) : null);
+        Offline is not null && name.StartsWith(Offline, StringComparison.Ordinal)
+            ? Task.FromException<Stream?>(new IOException("It is offline."))
+            : Task.FromResult<Stream?>(!Objects.TryGetValue(name, out var bytes) ? null
+                : _opened.Add(name) && BreaksDownloads ? new BrokenStream(bytes)
+                : new MemoryStream(bytes));
 
     public IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken) =>
         Array.ConvertAll(NamesIn(folder), name => new BackupObject(name, Objects[name].Length)).ToAsyncEnumerable();
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Objects.Remove(name));
+
+    private sealed class BrokenStream(byte[] bytes) : MemoryStream(bytes, 0, bytes.Length / 2)
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            Position < Length ? base.ReadAsync(buffer, cancellationToken) : throw new IOException("It was reset.");
+    }
 }

@@ -1,0 +1,56 @@
+using Raft.Actors.Archives;
+using Raft.Actors.Configuration;
+using Xunit;
+
+namespace Raft.Actors.Tests.Archives;
+
+public sealed class WrongClockTests
+{
+    private readonly FakeStorage _storage = new();
+    private readonly FakeService _service;
+
+    public WrongClockTests() => _service = new FakeService(_storage, "a")
+    {
+        Pace = TimeSpan.FromSeconds(5),
+        Options = { Every = TimeSpan.FromSeconds(1), Keep = TimeSpan.FromMinutes(2) },
+    };
+
+    [Fact]
+    public async Task A_clock_that_is_ahead_prunes_nothing_and_its_dates_prevent_no_later_pruning()
+    {
+        var early = _service.Start().Write("b").UtcNow;
+        _service.ClockError = TimeSpan.FromDays(30);
+        Write(count: 8);
+        _service.ClockError = TimeSpan.Zero;
+
+        Assert.Equal("ab", await _storage.RestoreAsync(at: early));
+        Write(count: 60);
+        Assert.InRange(_storage.NamesIn("000001/bases/").Length, 2, 28);
+    }
+
+    [Fact]
+    public async Task A_date_that_a_clock_has_given_twice_is_refused_until_its_span_is_named()
+    {
+        var good = _service.Start().Write("b").UtcNow;
+        _service.Write("c").ClockError = TimeSpan.FromHours(-1);
+        Write(count: 2);
+        _service.ClockError = TimeSpan.Zero;
+        Write(count: 1);
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(at: good));
+
+        Assert.Matches("--span 1 from .*; --span 2 from", refusal.Message);
+        Assert.Equal("ab", await _storage.RestoreAsync(at: good, span: 1));
+        Assert.Equal(_service.Letters, await _storage.RestoreAsync(at: _service.UtcNow));
+    }
+
+    [Fact]
+    public void Backups_are_not_kept_for_less_than_the_time_between_two_bases() =>
+        Assert.Throws<RaftConfigurationException>(
+            () => new RaftBackupOptions { Store = _storage, Keep = BackupText.Duration("3M") }.OpenStore());
+
+    private void Write(int count)
+    {
+        for (var i = 0; i < count; i++) _service.Write("x");
+    }
+}
