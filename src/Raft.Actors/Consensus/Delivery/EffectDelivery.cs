@@ -31,6 +31,10 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private readonly Dictionary<Guid, Attempt> _inProgress = [];
     private readonly List<Guid> _delivered = [];
     private readonly HashSet<string> _holders = [];
+    private readonly long _maxBytes = HeapBudget.OfProcess.MaxValueBytes;
+
+    /// <summary>The size of the effects in progress.</summary>
+    private long _bytes;
     private IReadOnlyList<Guid> _removing = [];
     private EffectWindow _window;
 
@@ -76,7 +80,10 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private bool IsHeld => _holders.Count > 0;
 
-    private int Room => _settings.MaxEffectsInProgress - _inProgress.Count;
+    /// <summary>A delivery copies its effect several times, so large ones get only as many places as the heap allows.</summary>
+    private int Room => (int)Math.Min(
+        _settings.MaxEffectsInProgress - _inProgress.Count,
+        _bytes == 0 ? int.MaxValue : Math.Max(0, _maxBytes - _bytes) * _inProgress.Count / _bytes);
 
     private int Retrying => _inProgress.Keys.Count(_retries.Contains);
 
@@ -106,6 +113,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         foreach (var attempt in _inProgress.Values) Cancel(attempt);
         (_leads, _removing, _taken, _round) = (false, [], [], _round + 1);
         _inProgress.Clear();
+        _bytes = 0;
         _delivered.Clear();
         _retries.Clear();
         _lanes.Clear();
@@ -151,7 +159,12 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
         var first = again.Count > 0 && _settings.MaxEffectsInProgress > 1 && Retrying == 0 ? 1 : 0;
         var untried = due.Effects.Where(effect => !_taken.Contains(effect.Id));
-        foreach (var effect in again.Take(first).Concat(InLanes(untried)).Concat(again.Skip(first)).Take(Room)) Deliver(effect);
+        foreach (var effect in again.Take(first).Concat(InLanes(untried)).Concat(again.Skip(first)).Take(Room))
+        {
+            Deliver(effect);
+            if (Room <= 0) break;
+        }
+
         if (due.NextIn is { } wait) Timers.StartSingleTimer(EffectsEmitted.Instance, EffectsEmitted.Instance, wait);
         AwaitRetry();
 
@@ -179,11 +192,17 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         while (_lanes.Next() is { } waited) yield return waited;
     }
 
+    private void End(Guid effect)
+    {
+        if (_inProgress.Remove(effect, out var attempt)) _bytes -= attempt.Effect.Payload.Length;
+    }
+
     private void Deliver(Effect effect)
     {
         var self = Self;
         var attempt = new Attempt(effect, Now, _retries.Begin(effect.Id), new CancellationTokenSource());
         (_inProgress[effect.Id], _taken) = (attempt, _taken.Add(effect.Id));
+        _bytes += effect.Payload.Length;
         if (!Timers.IsTimerActive(Alarm.Timeout)) Set(Alarm.Timeout, _settings.EffectTimeout);
         Task delivery;
         try
@@ -209,7 +228,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     {
         var effect = ended.Attempt.Effect;
         var isCurrent = _inProgress.GetValueOrDefault(effect.Id) == ended.Attempt;
-        if (isCurrent) _inProgress.Remove(effect.Id);
+        if (isCurrent) End(effect.Id);
         ended.Attempt.Cancellation.Dispose();
         if (ended.IsDelivered && (isCurrent || _retries.Contains(effect.Id))) Remove(effect.Id);
         else if (isCurrent) OnFailed(effect, ended.Failure?.Message ?? "The delivery was cancelled.", ended.Failure);
@@ -254,7 +273,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     {
         foreach (var attempt in _inProgress.Values.Where(attempt => attempt.Deadline <= Now).ToArray())
         {
-            _inProgress.Remove(attempt.Effect.Id);
+            End(attempt.Effect.Id);
             Cancel(attempt);
             var reason = $"The delivery did not end within {attempt.Timeout.TotalSeconds} s (raft.effect-timeout).";
             OnFailed(attempt.Effect, reason, cause: null, isTimeout: true);

@@ -78,6 +78,9 @@ internal sealed class HandlerRecord
     /// <summary>Whether a refusal has left the run half done: it has awaited no command since, as an undo would.</summary>
     public bool IsCutShort => Refusals.AreUnanswered && IsHalfDone;
 
+    /// <summary>Whether another run would repeat a command or a <c>Once</c> without this record.</summary>
+    public bool HasLastingSteps => Read(() => _steps.All.Any(step => step.MustRecur));
+
     public Refusals Refusals { get; } = new();
 
     /// <summary>Whether another attempt must know anything of this one.</summary>

@@ -147,11 +147,13 @@ internal sealed class RecordKeeper(
             record.Parking = record.Missing > 0 && !job.Call.IsRetried ? Parking.Wrong
                 : !job.Call.CallId.IsEmpty && HasCaller(job) ? Parking.None
                 : Parking.Untold;
-
-            // Its caller takes a refusal to mean that nothing was done.
-            if (record is { Parking: Parking.None, IsCutShort: true } && job.Outcome.IsFinal() && job.Call.Sender.Length == 0)
-                job.Outcome.Setback = Setback.HalfDone;
         }
+
+        // Its caller takes a refusal to mean that nothing was done, and may send the command again.
+        if (record is { Parking: Parking.None, Refusals.AreUnanswered: true, HasLastingSteps: true }
+            && job is { IsDurable: false, Outcome.HasRefused: true, Call: { CallId.IsEmpty: false, Sender.Length: 0 } }
+            && job.Outcome.IsFinal() && HasCaller(job))
+            job.Outcome.Setback = Setback.HalfDone;
     }
 
     /// <summary>Whether a job's record outlasts its decision, for the next attempt.</summary>

@@ -236,6 +236,19 @@ public sealed class ParkingTests : WorkerTests
     }
 
     [Fact]
+    public void A_callee_that_was_refused_keeps_its_Once_for_the_next_attempt()
+    {
+        var pay = new Work(Script(async (_, context) =>
+            $"{await context.Get<Worker>("payer").AskAsync(new Add(await context.Once("price", () => --_runs)))}"));
+        Send((_, context) => context.Get<Worker>("bob").AskAsync(pay));
+        Now(Get("payer").AskAsync(new Add(3)));
+
+        Now(Bank.Inspector.Messages.ResendAsync("Worker", "ann", Assert.Single(Failed()).Id));
+
+        Assert.Equal((2, -1, 0), (CountOf("payer"), _runs, Failed().Count));
+    }
+
+    [Fact]
     public void A_query_keeps_its_answer_once_a_command_has_taken_effect_at_its_second_attempt()
     {
         var withdraw = FailingOnce(state => state.Count -= 100);
