@@ -192,9 +192,10 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         while (_lanes.Next() is { } waited) yield return waited;
     }
 
-    private void End(Guid effect)
+    private Attempt? End(Guid effect)
     {
         if (_inProgress.Remove(effect, out var attempt)) _bytes -= attempt.Effect.Payload.Length;
+        return attempt;
     }
 
     private void Deliver(Effect effect)
@@ -336,7 +337,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private void Remove(Guid effect)
     {
-        if (_inProgress.Remove(effect, out var attempt)) Cancel(attempt);
+        if (End(effect) is { } attempt) Cancel(attempt);
         _retries.Remove(effect);
         LeaveLane(effect);
         _delivered.Add(effect);

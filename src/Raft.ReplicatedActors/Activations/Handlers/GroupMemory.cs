@@ -20,7 +20,7 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     private const long Closed = -1;
 
     /// <summary>How often those that wait look whether others in the process have made room.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private readonly long[] _held = new long[Enum.GetValues<HeapHolder>().Length];
@@ -88,11 +88,28 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     /// </summary>
     public bool MayOverdraw(Call call)
     {
-        while (_overdrawn.TryPeek(out var last) && last.IsEnded) _overdrawn.Pop();
-        return call.Chain.Count > 0 && (_overdrawn.Count == 0 || call.Chain.Contains(_overdrawn.Peek().Key));
+        lock (_lock) return call.Chain.Count > 0 && IsInLine(call);
     }
 
-    public void OnOverdrawn(HandlerJob job) => _overdrawn.Push(job);
+    public void OnOverdrawn(HandlerJob job)
+    {
+        lock (_lock) _overdrawn.Push(job);
+    }
+
+    /// <summary>Lets a running handler have more, if there is room or it is in that line.</summary>
+    public bool TryGrow(HandlerJob job, ref long held, long bytes)
+    {
+        if (TryHold(ref held, bytes, isAwaited: true)) return true;
+        lock (_lock)
+        {
+            var isListed = _overdrawn.Contains(job);
+            if (!isListed && !IsInLine(job.Call)) return false;
+            if (!isListed) _overdrawn.Push(job);
+        }
+
+        Hold(ref held, bytes);
+        return true;
+    }
 
     /// <summary>Has a call try again when there may be room for it.</summary>
     public void Wait(long bytes, Call call, bool isAwaited, Action retry)
@@ -112,6 +129,12 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
         }
     }
 
+    private bool IsInLine(Call call)
+    {
+        while (_overdrawn.TryPeek(out var last) && last.IsEnded) _overdrawn.Pop();
+        return _overdrawn.Count == 0 || call.Chain.Contains(_overdrawn.Peek().Key);
+    }
+
     private void Look()
     {
         _timer = null;
@@ -121,8 +144,12 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
 
     private void Serve()
     {
-        lock (_lock) _isServing = false;
-        if (budget.HasRoom(HeapHolder.Handlers, bytes: 1)) _overdrawn.Clear();
+        lock (_lock)
+        {
+            _isServing = false;
+            if (budget.HasRoom(HeapHolder.Handlers, bytes: 1)) _overdrawn.Clear();
+        }
+
         Serve(_awaited, isAwaited: true);
         if (_awaited.FirstOrDefault(one => MayOverdraw(one.Call)) is { } next && _awaited.Remove(next)) next.Retry();
         Serve(_others, isAwaited: false);

@@ -56,6 +56,7 @@ internal abstract class HandlerJob(
     private volatile ActorDefinitionException? _droppedCall;
     private bool _hasReportedLate;
     private long _elementBytes;
+    private long _recordBytes;
 
     public HandlerScheduler Scheduler => scheduler;
 
@@ -343,8 +344,13 @@ internal abstract class HandlerJob(
     public bool TryHoldElements(long bytes) =>
         bytes <= Host.Heap.Max + Host.Heap.MaxWeight && scheduler.Memory.TryHold(ref _elementBytes, bytes, isAwaited: true);
 
+    /// <summary>Each answer is in its record as an object and as bytes, and in the entry that saves it.</summary>
+    public bool TryHoldRecord(long bytes) => bytes <= Changes.Slack || IsEnded
+        || scheduler.Memory.TryGrow(this, ref _recordBytes, Math.Min(bytes * (GroupMemory.ObjectPerByte + 2), Host.Heap.Max));
+
     public void ReleaseElements()
     {
+        if (_recordBytes > 0) scheduler.Memory.Close(ref _recordBytes);
         if (_rows is not null || _elementBytes > 0) scheduler.Memory.Close(ref _elementBytes);
     }
 

@@ -69,6 +69,8 @@ internal sealed class HandlerRecord
     /// <summary>Whether no entry can find the record gone. A kept one may be discarded until it is open again.</summary>
     public bool IsSafe => Head is null || Volatile.Read(ref _isOpen);
 
+    public long Bytes => Volatile.Read(ref _bytes);
+
     /// <summary>Whether this run has begun to send a command.</summary>
     public bool HasSent { get; private set; }
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -51,6 +52,7 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
                 await job.PauseAsync(FormatPause, stop).ConfigureAwait(true);
             }
 
+            while (!job.TryHoldRecord(record.Bytes)) await job.PauseAsync(GroupMemory.LookInterval, stop).ConfigureAwait(true);
             stop.ThrowIfCancellationRequested();
             var isLocal = key is null && job.Host.OwnerOf(asked.Slot) == job.Host.Group;
             var mayFollow = isLocal && !HandlerOf(call).MayWorkOutside;

@@ -8,10 +8,15 @@ public sealed class SmallHeapTests : WorkerTests
 {
     private const int Large = 400_000;
 
+    private readonly HeapBudget _heap;
+
     public SmallHeapTests()
-        : base(new HeapBudget(24 << 20))
+        : this(new HeapBudget(24 << 20))
     {
     }
+
+    private SmallHeapTests(HeapBudget heap)
+        : base(heap) => _heap = heap;
 
     [Theory]
     [InlineData(true)]
@@ -34,6 +39,26 @@ public sealed class SmallHeapTests : WorkerTests
         for (var i = 0; i < 30; i++) Pass(TimeSpan.FromMilliseconds(20));
 
         Assert.All(calls, call => Assert.Equal("end", Now(call)));
+    }
+
+    [Fact]
+    public void Handlers_that_gather_large_answers_take_turns()
+    {
+        var (large, most) = (new Work(Script((_, _) => Task.FromResult(new string('x', 100_000)))), 0L);
+        Task<string>[] calls = [.. Enumerable.Range(0, 8).Select(at => WorkAsync($"w{at}", async (_, context) =>
+        {
+            await Gate.Task;
+            for (var i = 0; i < 10; i++) await context.Get<Worker>($"source {at}").AskAsync(large);
+            most = Math.Max(most, _heap[HeapHolder.Handlers]);
+            return "end";
+        }))];
+
+        OpenGate();
+        for (var i = 0; i < 30; i++) Pass(TimeSpan.FromMilliseconds(20));
+
+        Assert.All(calls, call => Assert.Equal("end", Now(call)));
+        Assert.InRange(most, _heap.Max, 5 * _heap.Max / 2);
+        Assert.Equal(0, _heap[HeapHolder.Handlers]);
     }
 
     [Fact]
