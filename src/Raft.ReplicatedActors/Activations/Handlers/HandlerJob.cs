@@ -345,8 +345,16 @@ internal abstract class HandlerJob(
         bytes <= Host.Heap.Max + Host.Heap.MaxWeight && scheduler.Memory.TryHold(ref _elementBytes, bytes, isAwaited: true);
 
     /// <summary>Each answer is in its record as an object and as bytes, and in the entry that saves it.</summary>
-    public bool TryHoldRecord(long bytes) => bytes <= Changes.Slack || IsEnded
-        || scheduler.Memory.TryGrow(this, ref _recordBytes, Math.Min(bytes * (GroupMemory.ObjectPerByte + 2), Host.Heap.Max));
+    public bool TryHoldRecord(long bytes)
+    {
+        if (bytes <= Changes.Slack) return true;
+        var weight = Math.Min(bytes * (GroupMemory.ObjectPerByte + 2), Host.Heap.Max);
+        var isHeld = scheduler.Memory.TryGrow(this, ref _recordBytes, weight);
+
+        // The turn may have ended the job meanwhile, and found nothing to release.
+        if (IsEnded) scheduler.Memory.Close(ref _recordBytes);
+        return isHeld || IsEnded;
+    }
 
     public void ReleaseElements()
     {
