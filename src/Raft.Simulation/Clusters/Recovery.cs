@@ -50,7 +50,7 @@ internal sealed class Recovery(SimulatedWorld world)
 
         world.IsLoaded = false;
         Await(HasDelivered, "effects are not delivered");
-        Await(group => (group.Workload as IHostedWorkload)?.Unfinished is null, "the workload does not finish");
+        Await(HasFinished, "the workload does not finish");
         if (settle is not null)
         {
             settle();
@@ -60,11 +60,14 @@ internal sealed class Recovery(SimulatedWorld world)
         if (world.LiveGroups.Count > 1) AwaitWhatIsShared();
         Await(group => !group.Nodes.Any(node => node.IsTakingSnapshot), "a snapshot never begins");
         Await(
-            group => world.Callers.All(caller => !caller.IsWaiting) && HasDelivered(group) && HasConverged(group),
+            group => world.Callers.All(caller => !caller.IsWaiting) && HasDelivered(group) && HasConverged(group)
+                && HasFinished(group),
             "the nodes have not converged");
     }
 
     private static bool HasDelivered(SimulatedGroup group) => group.Effects?.AreDelivered != false;
+
+    private static bool HasFinished(SimulatedGroup group) => (group.Workload as IHostedWorkload)?.Unfinished is null;
 
     public static bool HasConverged(SimulatedGroup group)
     {

@@ -101,21 +101,13 @@ internal sealed partial class RaftNode : IJournalOwner
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         Log.Error(cause, "{Node} could not write event {Event}. It stops and recovers from its journal.", Id, sequenceNr);
-        ReportShortage(cause);
+        Context.Parent.Tell(new JournalFailed(cause));
     }
 
     /// <summary>Akka.Persistence would only log a rejection and continue without the event.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Log.Error(
-            cause, "{Node}'s journal rejected event {Event}. The node stops and recovers from its journal.", Id, sequenceNr);
-        ReportShortage(cause);
+        OnPersistFailure(cause, @event, sequenceNr);
         Context.Stop(Self);
-    }
-
-    /// <summary>Akka.Persistence stops the node without asking its supervisor.</summary>
-    private static void ReportShortage(Exception cause)
-    {
-        if (cause.GetBaseException() is OutOfMemoryException shortage) Context.Parent.Tell(shortage);
     }
 }

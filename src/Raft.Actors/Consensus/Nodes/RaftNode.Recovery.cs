@@ -189,9 +189,8 @@ internal sealed partial class RaftNode
             SerializationException or FormatException or IllegalStateException => Damaged(LastSequenceNr + 1, reason.Message),
             _ => null,
         };
-        if (unusable is not null) Context.Parent.Tell(unusable);
-        else Log.Error(reason, "{Node} could not read its journal after event {Event}.", Id, LastSequenceNr);
-        ReportShortage(reason);
+        if (unusable is null) Log.Error(reason, "{Node} could not read its journal after event {Event}.", Id, LastSequenceNr);
+        Context.Parent.Tell(unusable ?? (object)new JournalFailed(reason));
     }
 
     private NodeHaltedException Damaged(long sequenceNr, string problem) => new(

@@ -87,7 +87,8 @@ internal sealed class RaftNodeSupervisor(
         switch (message)
         {
             case NodeHaltedException unusable: Halt(unusable.Message); break;
-            case OutOfMemoryException: OnOutOfMemory(); break;
+            case JournalFailed failed when failed.Cause.GetBaseException() is OutOfMemoryException: OnOutOfMemory(); break;
+            case JournalFailed: break;
             case StayDown down: OnStayDown(down.Reason); break;
             case JournalAnswers: OnJournalAnswers(); break;
             case Terminated ended when ended.ActorRef.Equals(_formerDelivery): OnFormerDeliveryEnded(); break;
@@ -260,3 +261,6 @@ internal sealed record Vacate : INoSerializationVerificationNeeded
 {
     public static readonly Vacate Instance = new();
 }
+
+/// <summary>Akka.Persistence stops a node whose journal fails, without asking its supervisor.</summary>
+internal sealed record JournalFailed(Exception Cause) : INoSerializationVerificationNeeded;

@@ -42,7 +42,7 @@ internal sealed record CommitPosition(NodeId NodeId, ClusterId Cluster, Term Ter
 
     public bool HasDiverged { get; init; }
 
-    /// <summary>Only within the node's process: the age of the last state that can be restored; null if it knows none.</summary>
+    /// <summary>The age of the last state that can be restored; null if the node knows none.</summary>
     public TimeSpan? RestorableAge { get; init; }
 
     /// <inheritdoc cref="ArchiveTags"/>

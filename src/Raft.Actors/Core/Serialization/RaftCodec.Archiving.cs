@@ -43,6 +43,7 @@ internal static partial class RaftCodec
         Outgoing = { m.Outgoing.Select(ToProto) },
         Receipt = ToProto(m.Receipt),
         ApplyBuild = m.ApplyBuild,
+        RestorableAge = (long?)m.RestorableAge?.TotalMilliseconds + 1 ?? 0,
     };
 
     private static CommitPosition FromProto(CommitPositionMessage p) =>
@@ -58,6 +59,7 @@ internal static partial class RaftCodec
             Outgoing = Map(p.Outgoing, Incarnation),
             Receipt = FromProto(p.Receipt),
             ApplyBuild = p.ApplyBuild,
+            RestorableAge = p.RestorableAge is > 0 and < long.MaxValue >> 20 ? EntriesCodec.ToTime(p.RestorableAge - 1) : null,
         };
 
     private static ReadCommittedMessage ToProto(ReadCommitted m) =>

@@ -51,6 +51,7 @@ internal static class LimitTexts
         LimitNames.Watches => ("watches and waits for locks", "further ones",
             $"Spread the clients over more nodes or gateways, or raise {names.MaxWatches}."),
         LimitNames.EventStreams => ("event streams", "further ones", "Close unused dashboards, or open them at other nodes."),
+        LimitNames.MemoryOfIdleActors => ("of memory for idle actors", null, "They leave when other loads need their room."),
         LimitNames.MemoryOfHandlers => ("of memory for busy actors", null,
             $"At the limit, calls wait. Keep large collections in a StoredList or StoredDictionary. {MoreMemory}"),
         LimitNames.MemoryOfCommands => ("of memory for pending commands", "commands", $"{Slow} {MoreMemory}"),

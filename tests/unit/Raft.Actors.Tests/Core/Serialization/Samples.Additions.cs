@@ -85,6 +85,7 @@ internal static partial class Samples
                 HasEntries = true,
                 AwaitsReadmission = true,
                 HasDiverged = true,
+                RestorableAge = TimeSpan.FromSeconds(3),
                 Voters = [new(N1, 11)],
                 Outgoing = [new(N2, 12)],
                 Tags = [5],
