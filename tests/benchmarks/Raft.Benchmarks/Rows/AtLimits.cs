@@ -82,8 +82,12 @@ internal sealed class AtLimits(IActorClient actors) : Workload
         await ForEachAsync(callers: 1, Publishers, number => Of(number + Many).Announce(count: 4, Event));
         await AtOnceAsync(Subscribers, async number =>
         {
-            await foreach (var _ in Of(Many + (number % Publishers)).WatchAsync<Announcement>(EventPosition.Oldest).Take(2))
+            var seen = 0;
+            await foreach (var _ in Of(Many + (number % Publishers)).WatchAsync<Announcement>(EventPosition.Oldest))
+            {
                 await Task.Delay(TimeSpan.FromSeconds(1));
+                if (++seen == 2) break;
+            }
         });
     }
 }
