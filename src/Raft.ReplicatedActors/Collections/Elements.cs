@@ -13,6 +13,9 @@ internal sealed class Elements<T>(string keys)
 {
     public const int MaxPageRows = 1024;
 
+    /// <summary>A walk backwards usually fills a page of up to 25, and a second read costs more than a few spare rows.</summary>
+    private const int LastRows = 26;
+
     private const int MaxRecentBytes = 4 << 20;
 
     /// <summary>Values have no identity, so a sample shows how many the program has kept.</summary>
@@ -257,7 +260,7 @@ internal sealed class Elements<T>(string keys)
         var range = KeyRange.WithPrefix(Id) with { IsDescending = true };
         for (range = end is null ? range : range.After(Id + end); !range.IsEmpty; range = range.After(_page!.Keys.First))
         {
-            var count = _page?.Keys.First == range.End ? Math.Clamp(4 * _page!.Rows.Count, 64, MaxPageRows) : 16;
+            var count = _page?.Keys.First == range.End ? Math.Clamp(4 * _page!.Rows.Count, 64, MaxPageRows) : LastRows;
             if (_page is null || string.CompareOrdinal(_page.Keys.First, range.End) >= 0
                 || string.CompareOrdinal(_page.Keys.End, range.End) < 0)
                 _page = Scope.Read(range, count);
