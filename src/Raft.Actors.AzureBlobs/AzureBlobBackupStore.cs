@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Azure;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
@@ -9,7 +10,7 @@ using Raft.Actors.Configuration;
 namespace Raft.Actors.AzureBlobs;
 
 /// <summary>Keeps backups in Azure Blob Storage, as block blobs.</summary>
-public sealed class AzureBlobBackupStore : IBackupStore
+public sealed partial class AzureBlobBackupStore : IBackupStore
 {
     private const int MaxBlocks = 50_000;
     private const int PageSize = 1000;
@@ -27,6 +28,9 @@ public sealed class AzureBlobBackupStore : IBackupStore
         ArgumentNullException.ThrowIfNull(container);
         ArgumentNullException.ThrowIfNull(prefix);
         if (StoreNames.ProblemOf(container.Name, prefix) is { } problem) throw new RaftConfigurationException(problem);
+        if (!ContainerName().IsMatch(container.Name))
+            throw new RaftConfigurationException(
+                "The container of the backups needs a name of lower-case letters and digits, with single dashes between them.");
         (_container, _prefix) = (container, StoreNames.Prefix(prefix));
         Address = $"azblob://{container.Name}/{prefix}".TrimEnd('/');
         _calls = new StoreCalls(Address);
@@ -73,7 +77,25 @@ public sealed class AzureBlobBackupStore : IBackupStore
     public Task DeleteAsync(string name, CancellationToken cancellationToken)
     {
         var blob = BlobOf(name);
-        return _calls.RunAsync(() => blob.DeleteIfExistsAsync(cancellationToken: cancellationToken), cancellationToken);
+        return _calls.RunAsync(() => TryDeleteAsync(blob, cancellationToken), cancellationToken);
+    }
+
+    [GeneratedRegex(@"\A[a-z0-9]+(-[a-z0-9]+)*\z")]
+    private static partial Regex ContainerName();
+
+    private static bool IsImmutable(RequestFailedException e) =>
+        e.ErrorCode is "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold";
+
+    private static async Task<bool> TryDeleteAsync(BlockBlobClient blob, CancellationToken stop)
+    {
+        try
+        {
+            return await blob.DeleteIfExistsAsync(cancellationToken: stop).ConfigureAwait(false);
+        }
+        catch (RequestFailedException e) when (IsImmutable(e))
+        {
+            return false;
+        }
     }
 
     private static async Task<bool> UploadAsync(BlockBlobClient blob, Stream content, long length, CancellationToken stop)
@@ -85,7 +107,7 @@ public sealed class AzureBlobBackupStore : IBackupStore
             await (length <= size ? PutAsync(blob, parts, stop) : PutInBlocksAsync(blob, parts, stop)).ConfigureAwait(false);
             return true;
         }
-        catch (RequestFailedException e) when (e.ErrorCode is "BlobAlreadyExists" or "ConditionNotMet")
+        catch (RequestFailedException e) when (e.ErrorCode is "BlobAlreadyExists" or "ConditionNotMet" || IsImmutable(e))
         {
             return false;
         }

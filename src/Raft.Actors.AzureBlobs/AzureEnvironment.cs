@@ -12,6 +12,7 @@ internal static class AzureEnvironment
 {
     private const string Connection = "AZURE_STORAGE_CONNECTION_STRING";
     private const string Account = "AZURE_STORAGE_ACCOUNT";
+    private const string Endpoint = "AZURE_STORAGE_SERVICE_ENDPOINT";
     private const string Key = "AZURE_STORAGE_KEY";
     private const string Token = "AZURE_STORAGE_SAS_TOKEN";
 
@@ -28,7 +29,10 @@ internal static class AzureEnvironment
         var account = Variable(Account) ?? throw new RaftConfigurationException($"azblob:// needs {Connection} or {Account}.");
         if (account.Length is < 3 or > 24 || !account.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c)))
             throw new RaftConfigurationException($"{Account} must be a name of 3 to 24 lower-case letters and digits.");
-        var uri = new Uri($"https://{account}.blob.core.windows.net/{container}");
+        var endpoint = Variable(Endpoint)?.TrimEnd('/') ?? $"https://{account}.blob.core.windows.net";
+        if (!Uri.TryCreate($"{endpoint}/{container}", UriKind.Absolute, out var uri)
+            || uri is not { Scheme: "https" or "http", Query: "", Fragment: "", UserInfo: "" })
+            throw new RaftConfigurationException($"{Endpoint} must be an address such as https://ACCOUNT.blob.core.windows.net.");
         if (Variable(Key) is { } key)
             return new BlobContainerClient(uri, Parse(Key, () => new StorageSharedKeyCredential(account, key)), options);
         return Variable(Token) is { } token

@@ -148,6 +148,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
             {
                 Host = Dns.GetHostName(),
                 Archiving = NodeArchiving.Of(system),
+                FormerBackups = FormerBackups.Of(system),
                 Jobs = RunningGroups.Of(system).JobsOf(settings.Group, isUsed: false),
             }),
             own => ActorProps.Create(() => new RaftNode(own, peers, Create, changes, random, telemetry, shared, stores)),

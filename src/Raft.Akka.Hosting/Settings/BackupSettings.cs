@@ -14,6 +14,7 @@ internal sealed class BackupSettings(SectionReader read, string root)
 
     private readonly string? _to = read.Text(To) is { } to && BackupText.IsFolder(to) ? read.Folder(To, root) : read.Text(To);
     private readonly string? _key = read.Text(Key);
+    private readonly string? _oldKey = read.Text("Backup:OldKey");
     private readonly TimeSpan? _every = read.Value("Backup:Every", BackupText.DurationRule, BackupText.Duration);
     private readonly TimeSpan? _keep = read.Value("Backup:Keep", BackupText.DurationRule, BackupText.Duration);
     private readonly bool _restoresIfEmpty = read.Flag("Backup:RestoreIfEmpty") ?? false;
@@ -40,7 +41,7 @@ internal sealed class BackupSettings(SectionReader read, string root)
         if (_to is null) return;
         akka.WithRaftBackup(backup =>
         {
-            (backup.To, backup.Key, backup.RestoreIfEmpty) = (_to, _key, _restoresIfEmpty);
+            (backup.To, backup.Key, backup.OldKey, backup.RestoreIfEmpty) = (_to, _key, _oldKey, _restoresIfEmpty);
             (backup.Every, backup.Keep) = (_every ?? backup.Every, _keep ?? backup.Keep);
         });
     }

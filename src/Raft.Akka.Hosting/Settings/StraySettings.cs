@@ -35,7 +35,7 @@ internal static class StraySettings
     public static IEnumerable<string> Warnings(IConfiguration configuration) => Find(
         configuration,
         Setting.All.Where(setting => setting.Key != "raft.group").Select(setting => ServiceSettings.NameOf(setting.Key))
-            .Concat([.. OfBackups, "Backup:Key", "Backup:Every", "Backup:Keep"]));
+            .Concat([.. OfBackups, "Backup:Key", "Backup:OldKey", "Backup:Every", "Backup:Keep"]));
 
     /// <exception cref="RaftConfigurationException">One lacks its value, or the shell has split a list.</exception>
     public static void RequireWholeOptions(IReadOnlyList<string> arguments)

@@ -16,7 +16,7 @@ internal static class BackupsText
         if (histories.Count == 0) return;
         Terminal.WriteTable(output, ["#history", "cluster", "from", "to", "#size"], histories.SelectMany(RowsOf));
         if (histories.Any(history => history.Spans.Count > 0))
-            output.WriteLine("raft restore --at takes any time within a row. An idle service adds no later points.");
+            output.WriteLine("raft restore --at takes any time within a row. An idle service adds a point each hour.");
     }
 
     private static IEnumerable<TableRow> RowsOf(BackupHistory history) =>

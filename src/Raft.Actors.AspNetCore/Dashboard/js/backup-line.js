@@ -14,14 +14,18 @@ export function showBackup(cluster, ofService) {
   const line = byId("backup");
   line.hidden = !isDrill && !backup;
   if (line.hidden) return;
-  line.className = isDrill || backup.problem || backup.ageSeconds >= alarmAge ? "server-warning" : "status-view";
+  line.className = isDrill || isAlarm(backup) ? "server-warning" : "status-view";
   say(line, isDrill ? "This is a drill: a restored copy without effects, messages, reminders or backups." : textOf(backup));
 }
 
-function textOf({ address, ageSeconds, oldest, problem }) {
+function isAlarm({ ageSeconds, problem, warning }) {
+  return problem || warning || ageSeconds >= alarmAge;
+}
+
+function textOf({ address, ageSeconds, oldest, problem, warning }) {
   const age = ageSeconds < step ? `under ${step} s` : durationOf((ageSeconds - ageSeconds % step) * 1000);
   const points = oldest
     ? `the last restorable point is ${age} old, and the oldest is from ${exactDateAndTime(oldest).slice(0, 16)} local time`
     : "no restorable point is known yet";
-  return `Backups to ${address}: ${points}. ${problem ?? ""}`.trimEnd();
+  return `Backups to ${address}: ${points}. ${[problem, warning].filter(Boolean).join(" ")}`.trimEnd();
 }

@@ -25,11 +25,11 @@ internal sealed class StateMachineLink(
     ChangeLog changes, NodeIntegrity integrity, ReplicaStore store)
 {
     private readonly ApplyQueue _queue = new(settings.MaxAppendEntries, settings.MaxAppendBytes, settings.MaxPendingBytes);
+    private readonly Queue<EntriesReapplying> _reapplying = new();
     private IActorRef _actor = ActorRefs.Nobody;
     private LogIndex _installedIndex = LogIndex.Zero;
     private SnapshotRestoring? _restoring;
     private StoredSnapshot? _toRestore;
-    private EntriesReapplying? _reapplying;
     private Exception? _failure;
     private long _restoredBytes;
     private bool _isFull;
@@ -82,7 +82,7 @@ internal sealed class StateMachineLink(
     public bool IsRestoring => LastApplied < _installedIndex;
 
     /// <summary>The state machine has yet to read events of the journal after this one.</summary>
-    public long NeedsEventsAfter => _reapplying?.Before ?? Unrestored?.Parts.Before ?? long.MaxValue;
+    public long NeedsEventsAfter => Reapplying?.Before ?? Unrestored?.Parts.Before ?? long.MaxValue;
 
     /// <summary>Guards the group against the state machine.</summary>
     public NodeIntegrity Integrity => integrity;
@@ -124,7 +124,7 @@ internal sealed class StateMachineLink(
     public bool IsLagging => _queue.IsLagging;
 
     /// <summary>Whether a query would wait for more than the few batches that the state machine has.</summary>
-    public bool HasBacklog => !_queue.IsEmpty || _restoring is not null || _reapplying is not null;
+    public bool HasBacklog => !_queue.IsEmpty || _restoring is not null || Reapplying is not null;
 
     /// <summary>
     /// The newest entry that a follower may acknowledge of those up to <paramref name="match"/>. If its state machine lags, it
@@ -199,12 +199,13 @@ internal sealed class StateMachineLink(
     /// <param name="onRead">Receives them when they are read.</param>
     public void Reapply(LogIndex from, LogIndex to, Func<LogIndex, Term?> termAt, Action<IReadOnlyList<LogEntry>> onRead)
     {
-        _reapplying = new EntriesReapplying(from, to, Unrestored?.Parts.Before ?? 0, termAt, journal, entries =>
+        var reapplying = new EntriesReapplying(from, to, Unrestored?.Parts.Before ?? 0, termAt, journal, entries =>
         {
             onRead(entries);
             _actor.Tell(new ApplyCommitted(entries, []) { CommittedAt = telemetry.ApplyBegins() });
         });
-        Send(_reapplying);
+        _reapplying.Enqueue(reapplying);
+        Send(reapplying);
     }
 
     /// <summary>Sends a message about deciding. It need not wait for the entries that were committed before.</summary>
@@ -319,7 +320,7 @@ internal sealed class StateMachineLink(
             store.DeleteOthers();
         }
 
-        if (!_isFull && _reapplying?.OnApplied(LastApplied) == true) _reapplying = null;
+        if (!_isFull && Reapplying?.OnApplied(LastApplied) == true) _reapplying.Dequeue();
         HandOut();
     }
 
@@ -336,6 +337,8 @@ internal sealed class StateMachineLink(
     /// <summary>The snapshot that the state machine is restoring, or else will restore next; null if there is none.</summary>
     private StoredSnapshot? Unrestored => _restoring?.Snapshot ?? _toRestore;
 
+    private EntriesReapplying? Reapplying => _reapplying.TryPeek(out var first) ? first : null;
+
     private void Restore(StoredSnapshot snapshot)
     {
         _toRestore = snapshot;
@@ -351,7 +354,7 @@ internal sealed class StateMachineLink(
     /// <summary>What follows a snapshot or entries in the journal waits until the state machine has them.</summary>
     private void HandOut()
     {
-        while (_restoring is null && _reapplying is not { HasBegun: true } && _queue.Next(!_isFull) is { } message)
+        while (_restoring is null && Reapplying is not { HasBegun: true } && _queue.Next(!_isFull) is { } message)
         {
             switch (message)
             {

@@ -22,13 +22,14 @@ internal sealed class ForcedNewCluster(
     NodeContext node, RaftState state, StateMachineLink machine, NodeSnapshots snapshots, LogCompaction compaction, Action serve)
 {
     private bool _isFromStore;
+    private RestoreOrigin? _origin;
 
     /// <summary>The journal has a whole restore, whose base names the new cluster and its members.</summary>
     public void OnReplayed(RestoreCompleted restore)
     {
         var recovery = new ClusterRecovery(state.Cluster, [.. state.Members.Current.All.Select(member => member.Node)]);
         state.DueRestore = recovery with { IndexFloor = restore.IndexFloor, TermFloor = restore.TermFloor };
-        state.IsRestoreCutOff = false;
+        (state.IsRestoreCutOff, _origin) = (false, restore.Origin);
     }
 
     /// <summary>A recovery that the journal has is refused at most starts, and nobody needs to know.</summary>
@@ -78,6 +79,8 @@ internal sealed class ForcedNewCluster(
         state.Log.Restart(saving.Last);
         var snapshot = compaction.OwnSnapshot(saving);
         if (state.RenumberedTo is null) machine.Install(snapshot);
+        else if (_origin is not null)
+            node.Settings.Attached.Archiving?.Restored[node.Settings.Group] = new(_origin, state.Cluster, saving.Last);
         (state.DueRestore, state.RenumberedTo) = (null, null);
         compaction.Complete(snapshot, saving.ReplacedTo, kept: null, saving.Began);
         serve();

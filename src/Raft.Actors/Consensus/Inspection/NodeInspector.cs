@@ -112,6 +112,7 @@ internal sealed class NodeInspector(
         FoundTampering = Findings.Count > 0,
         Jobs = node.Settings.Attached.Jobs,
         BackupAge = Backup() is { } backup ? TimeSince(node.Now - backup.Age) : null,
+        HasBackupAlarm = Backup() is { Problem: not null } or { Warning: not null },
     };
 
     private Func<TimeSpan> TimeSince(TimeSpan moment) => () => node.Now - moment;

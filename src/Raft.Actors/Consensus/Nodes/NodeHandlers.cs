@@ -50,6 +50,7 @@ internal sealed class NodeHandlers
             node.Settings, node.Telemetry,
             () => machine.WriteSnapshot(isWhole: state is { DueRecovery: not null, RenumberedTo: null }),
             turn, node.Parent, machine.Store);
+        Forgotten = new ForgottenEntries(state, machine, Snapshots, Signed);
         Archive = new ArchiveRequests(node, state, machine, Reader, Signed);
         Compaction = new LogCompaction(node, state, journal, machine, Snapshots, Signed, Archive);
         Installer = new SnapshotInstaller(node, state, journal, send, machine, Snapshots, Compaction, Readmission, Signed);
@@ -92,6 +93,8 @@ internal sealed class NodeHandlers
     public LogReader Reader { get; }
 
     public NodeSnapshots Snapshots { get; }
+
+    public ForgottenEntries Forgotten { get; }
 
     public ArchiveRequests Archive { get; }
 

@@ -88,6 +88,7 @@ internal sealed partial class RaftNode
             case ReadmissionSought sought: Replay(sought); break;
             case ClusterRecovered(var cluster, var number) when _members.IsFormed: _members.Recover(cluster, number); break;
             case Readmitted when _members.AwaitsReadmission: _members.OnReadmitted(); break;
+            case RestoreContinued next when _state.IsRestoreCutOff: _handlers.Forgotten.OnReplayed(next); break;
             case RestoreCompleted restore when _state.IsRestoreCutOff: _handlers.NewCluster.OnReplayed(restore); break;
             case EntriesAppended appended when _members.IsFormed && appended.Entries.All(entry => entry.Term <= Term):
                 ReplayEntries(appended.Entries);

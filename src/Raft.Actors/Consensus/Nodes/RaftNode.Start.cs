@@ -115,22 +115,10 @@ internal sealed partial class RaftNode
     /// </summary>
     private void ApplyRecovered()
     {
-        ReapplyForgotten();
+        _handlers.Forgotten.Reapply();
 
         // The end of a journal can be lost, and with it entries that an event before them calls committed.
         Commit(LogIndex.Min(_state.CommittedOnDisk, _log.LastIndex), []);
-    }
-
-    /// <summary>The log does not keep all committed entries in memory; the others are read from the journal again.</summary>
-    private void ReapplyForgotten()
-    {
-        if (_log.InMemoryAfter.Index is var last && last > CommitIndex)
-        {
-            Action<IReadOnlyList<LogEntry>> count = _handlers.Snapshots.Count;
-            _machine.Reapply(
-                CommitIndex.Next(), last, _log.OlderTerms(), _handlers.Signed?.Verifying(_log.OlderHashes(), count) ?? count);
-            _state.CommitIndex = last;
-        }
     }
 
     private void CatchUpTo(LogIndex commit)
@@ -163,7 +151,7 @@ internal sealed partial class RaftNode
     private void BeginNewCluster()
     {
         Become(SavingState);
-        ReapplyForgotten();
+        _handlers.Forgotten.Reapply();
         _handlers.NewCluster.Begin();
     }
 

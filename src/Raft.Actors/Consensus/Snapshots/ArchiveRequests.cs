@@ -14,15 +14,19 @@ internal sealed class ArchiveRequests(
 {
     private readonly UnarchivedEntries? _entries = node.Settings.Attached.Archiving is { } process ? new(process) : null;
     private (TimeSpan At, DateTimeOffset? Oldest) _restorable = (node.Now, null);
-    private string? _problem;
+    private BackupStatus? _news;
     private LogIndex _archived;
     private SignedHead? _receipt;
 
     /// <inheritdoc cref="NodeStatus.Backup"/>
-    public BackupStatus? Status =>
-        node.Settings.Attached.Archiving is { } process && process.FirstGroup == node.Settings.Group && !state.Cluster.IsDrill()
-            ? new BackupStatus(process.Address, Age, _restorable.Oldest, _problem)
-            : null;
+    public BackupStatus? Status => state.Cluster.IsDrill() ? null : node.Settings.Attached switch
+    {
+        // While the backups fail, each node would repeat the reason.
+        { Archiving: { } process } when process.FirstGroup == node.Settings.Group =>
+            StatusOf(process.Address, _news?.Problem is null ? process.Warning : null),
+        { FormerBackups: { } former } when former.FirstGroup == node.Settings.Group => StatusOf(former.Address, former.Warning),
+        _ => null,
+    };
 
     /// <summary>Whether the archive needs entries that only the log still has.</summary>
     public bool LagsBehind =>
@@ -41,7 +45,8 @@ internal sealed class ArchiveRequests(
     public void OnGetPosition(GetCommitPosition get)
     {
         _entries?.RemoveTo(_archived = LogIndex.Max(_archived, get.Archived));
-        if (get.Status is { } news) _problem = news.Problem;
+        _news = get.Status ?? _news;
+        if (get.History is { } history) node.Settings.Attached.Archiving?.History = history;
         if (get.Status is { Oldest: { } oldest, Age: var age }) _restorable = (node.Now - age, oldest);
         var position = new CommitPosition(node.Id, state.Cluster, state.Term, Last: null)
         {
@@ -88,6 +93,9 @@ internal sealed class ArchiveRequests(
         void Answer(LogPoint? previous, IReadOnlyList<LogEntry> entries) =>
             requester.Tell(new CommittedEntries(previous, reader.Fitting(entries)), node.Parent);
     }
+
+    private BackupStatus StatusOf(string address, string? warning) =>
+        new(address, Age, _restorable.Oldest, _news?.Problem) { Warning = warning ?? _news?.Warning };
 
     private CommitPosition OfLeader(CommitPosition position, LogPoint last) => position with
     {

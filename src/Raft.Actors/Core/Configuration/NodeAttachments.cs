@@ -33,6 +33,9 @@ internal sealed record NodeAttachments
     /// <summary>Null if the service has no automatic backups.</summary>
     public NodeArchiving? Archiving { get; init; }
 
+    /// <summary>Null unless the process has lost the address of its backups.</summary>
+    public FormerBackups? FormerBackups { get; init; }
+
     /// <summary>The work that the process does while the node leads; null where there can be none.</summary>
     public LeaderJobs? Jobs { get; init; }
 

@@ -74,7 +74,17 @@ internal sealed record ClusterRecovered(ClusterId Cluster, long RecoveryNumber =
 /// The journal has a base and all archived entries up to the restored time. The node applies them, and then begins a new history
 /// above this index and this term.
 /// </summary>
-internal sealed record RestoreCompleted(long IndexFloor, long TermFloor) : RaftEvent;
+internal sealed record RestoreCompleted(long IndexFloor, long TermFloor) : RaftEvent
+{
+    /// <summary>The restored point, on which the new service's backups can build.</summary>
+    public RestoreOrigin? Origin { get; init; }
+}
+
+/// <summary>
+/// The archived entries before it end in a point that was restored once before. The service that began there gave that state this
+/// index and term, and its entries follow.
+/// </summary>
+internal sealed record RestoreContinued(LogIndex Index, Term Term) : RaftEvent;
 
 /// <summary>
 /// The node has met another execution of its cluster's recovery, and serves that cluster no more (docs/design/lost-journals.md).

@@ -16,9 +16,18 @@ internal sealed record GetCommitPosition(int HoldMilliseconds = 0)
     /// <summary>What the node says of the backups from now on; null if there is no news.</summary>
     public BackupStatus? Status { get; init; }
 
+    /// <summary>The history that the service writes, with such news.</summary>
+    public HistoryName? History { get; init; }
+
     /// <inheritdoc cref="ArchiveTags"/>
     public IReadOnlyList<long> Tags { get; init; } = [];
 }
+
+/// <summary>Names a history of backups. The date tells it from one with its number at an address that was emptied.</summary>
+internal sealed record HistoryName(int Number, long Began);
+
+/// <summary>The point of an archive from which a service was restored: its history, its segment and its date.</summary>
+internal sealed record RestoreOrigin(HistoryName History, long Segment, long Date);
 
 /// <summary>How far a node's log is committed.</summary>
 /// <param name="NodeId">The node.</param>

@@ -8,4 +8,8 @@ namespace Raft.Actors.Protocol;
 /// </param>
 /// <param name="Oldest">The oldest time that can be restored; null if the node knows of none.</param>
 /// <param name="Problem">Why the backups are behind, as sentences; null if nothing has failed.</param>
-public sealed record BackupStatus(string Address, TimeSpan Age, DateTimeOffset? Oldest, string? Problem);
+public sealed record BackupStatus(string Address, TimeSpan Age, DateTimeOffset? Oldest, string? Problem)
+{
+    /// <summary>What would make later backups or a restore fail, as sentences with the remedy; null for nothing.</summary>
+    public string? Warning { get; init; }
+}

@@ -13,19 +13,44 @@ internal static partial class RaftCodec
         Age = (long)m.Age.TotalMilliseconds,
         Oldest = m.Oldest?.ToUnixTimeMilliseconds() ?? 0,
         Problem = m.Problem ?? "",
+        Warning = m.Warning ?? "",
     };
 
     private static BackupStatus? FromProto(BackupStatusMessage? p) => p is null ? null : new(
         p.Address,
         EntriesCodec.ToTime(Math.Clamp(p.Age, 0, long.MaxValue >> 20)),
         p.Oldest is > 0 and < long.MaxValue >> 20 ? DateTimeOffset.FromUnixTimeMilliseconds(p.Oldest) : null,
-        p.Problem.Length > 0 ? p.Problem : null);
+        p.Problem.Length > 0 ? p.Problem : null)
+    {
+        Warning = p.Warning.Length > 0 ? p.Warning : null,
+    };
 
-    private static GetCommitPositionMessage ToProto(GetCommitPosition m) =>
-        new() { Hold = m.HoldMilliseconds, Archived = m.Archived.Value, Status = ToProto(m.Status), Tags = { m.Tags } };
+    public static HistoryNameMessage? ToProto(HistoryName? m) => m is null ? null : new() { Number = m.Number, Began = m.Began };
 
-    private static GetCommitPosition FromProto(GetCommitPositionMessage p) =>
-        new(p.Hold) { Archived = new LogIndex(p.Archived), Status = FromProto(p.Status), Tags = p.Tags.ToArray() };
+    public static HistoryName? FromProto(HistoryNameMessage? p) => p is null ? null : new(p.Number, p.Began);
+
+    public static RestoreOriginMessage? ToProto(RestoreOrigin? m) =>
+        m is null ? null : new() { History = ToProto(m.History), Segment = m.Segment, Date = m.Date };
+
+    public static RestoreOrigin? FromProto(RestoreOriginMessage? p) =>
+        FromProto(p?.History) is { } history ? new(history, p!.Segment, p.Date) : null;
+
+    private static GetCommitPositionMessage ToProto(GetCommitPosition m) => new()
+    {
+        Hold = m.HoldMilliseconds,
+        Archived = m.Archived.Value,
+        Status = ToProto(m.Status),
+        History = ToProto(m.History),
+        Tags = { m.Tags },
+    };
+
+    private static GetCommitPosition FromProto(GetCommitPositionMessage p) => new(p.Hold)
+    {
+        Archived = new LogIndex(p.Archived),
+        Status = FromProto(p.Status),
+        History = FromProto(p.History),
+        Tags = p.Tags.ToArray(),
+    };
 
     private static CommitPositionMessage ToProto(CommitPosition m) => new()
     {

@@ -128,9 +128,14 @@ internal static partial class RaftCodec
             "EF", e => new() { Cluster = e.Cluster.Value }, SuccessorNamedEvent.Parser, p => new(new ClusterId(p.Cluster))),
         Format.Of<RestoreCompleted, RestoreCompletedEvent>(
             "EG",
-            e => new() { IndexFloor = e.IndexFloor, TermFloor = e.TermFloor },
+            e => new() { IndexFloor = e.IndexFloor, TermFloor = e.TermFloor, Origin = ToProto(e.Origin) },
             RestoreCompletedEvent.Parser,
-            p => new(p.IndexFloor, p.TermFloor)),
+            p => new(p.IndexFloor, p.TermFloor) { Origin = FromProto(p.Origin) }),
+        Format.Of<RestoreContinued, RestoreContinuedEvent>(
+            "EH",
+            e => new() { Index = e.Index.Value, Term = e.Term.Value },
+            RestoreContinuedEvent.Parser,
+            p => new(new LogIndex(p.Index), new Term(p.Term))),
     ];
 
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);

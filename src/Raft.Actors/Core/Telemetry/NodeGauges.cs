@@ -45,6 +45,7 @@ internal sealed class NodeGauges
             "s",
             "How long the peer has lacked committed entries without receiving any, whether it answers or not.");
         meter.CreateObservableGauge("raft.backup.age", ReadBackupAge, "s", "Age of the last point that can be restored.");
+        meter.CreateObservableGauge("raft.backup.alarm", ReadBackupAlarm, null, "1 if the backups fail, or would fail later.");
         meter.CreateObservableGauge("raft.leases", () => OfLeases(all => all.Leases), "{lease}", "Leases of the store.");
         meter.CreateObservableCounter(
             "raft.leases.expired", () => OfLeases(all => all.Expired), "{lease}", "Expiries that the node has applied.");
@@ -109,6 +110,9 @@ internal sealed class NodeGauges
     private IEnumerable<Measurement<long>> ReadBackupAge() =>
         Volatile.Read(ref _node)?.BackupAge is { } age ? [new((long)age().TotalSeconds, _own)] : [];
 
+    private IEnumerable<Measurement<long>> ReadBackupAlarm() =>
+        Volatile.Read(ref _node) is { BackupAge: not null } node ? [new(node.HasBackupAlarm ? 1 : 0, _own)] : [];
+
     private IEnumerable<Measurement<long>> ReadQueues()
     {
         if (Volatile.Read(ref _node) is not { } node) return [];
@@ -165,6 +169,8 @@ internal sealed record NodeReading(
 
     /// <summary>Returns the present age of the backups on any thread, as it rises without messages too; null for none.</summary>
     public Func<TimeSpan>? BackupAge { get; init; }
+
+    public bool HasBackupAlarm { get; init; }
 }
 
 /// <summary>A leader's state at one moment.</summary>

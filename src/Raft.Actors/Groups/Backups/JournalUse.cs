@@ -62,7 +62,7 @@ internal static class JournalUses
     {
         (JournalUse.Blank, JournalBegun) => JournalUse.Blank,
         (JournalUse.Blank or JournalUse.CutOff, SnapshotPartSaved or SnapshotSaved { IsBase: true }) => JournalUse.CutOff,
-        (JournalUse.CutOff, EntriesAppended) => JournalUse.CutOff,
+        (JournalUse.CutOff, EntriesAppended or RestoreContinued) => JournalUse.CutOff,
         (JournalUse.CutOff, RestoreCompleted) => JournalUse.Restored,
         _ => JournalUse.Used,
     };

@@ -12,7 +12,7 @@ namespace Raft.Actors.Archives;
 public sealed record BackupHistory(
     int Number, ClusterId Cluster, DateTimeOffset Began, IReadOnlyList<BackupSpan> Spans, long Bytes, string? Problem);
 
-/// <summary>A time without a gap in the archived log.</summary>
+/// <summary>A time in which each state can be restored, to within seconds.</summary>
 /// <param name="From">Its first point.</param>
-/// <param name="To">Its last point. A service that is idle adds none.</param>
+/// <param name="To">Its last point. A service that is idle adds one each hour.</param>
 public readonly record struct BackupSpan(DateTimeOffset From, DateTimeOffset To);

@@ -8,7 +8,7 @@ namespace Raft.Actors.Archives;
 
 /// <summary>Keeps each object in a file that only its owner can read. Several machines can share the folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle has nothing to release.")]
-internal sealed class FolderBackupStore(string root) : IBackupStore
+internal sealed class FolderBackupStore(string root) : IBackupStore, ISortingStore
 {
     /// <summary>The folder of files that are being written. No object can have this name.</summary>
     private const string Drafts = "~drafts";
@@ -24,8 +24,11 @@ internal sealed class FolderBackupStore(string root) : IBackupStore
     private static readonly TimeSpan AbandonedAfter = TimeSpan.FromHours(1);
 
     private readonly SemaphoreSlim _threads = new(MaxThreads);
+    private long _namesRead;
 
     public string Address { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
+
+    public long NamesRead => Volatile.Read(ref _namesRead);
 
     public async Task<bool> CreateAsync(string name, Stream content, long length, CancellationToken cancellationToken)
     {
@@ -52,7 +55,8 @@ internal sealed class FolderBackupStore(string root) : IBackupStore
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // The lengths are read page by page, because most callers need only the first objects.
-        var names = await RunAsync(() => NamesIn(StoreNames.CheckedFolder(folder)), cancellationToken).ConfigureAwait(false);
+        var names = await RunAsync(() => NamesIn(StoreNames.CheckedFolder(folder), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         foreach (var page in names.Chunk(256))
         {
             foreach (var found in await RunAsync(() => Measure(page), cancellationToken).ConfigureAwait(false))
@@ -186,11 +190,18 @@ internal sealed class FolderBackupStore(string root) : IBackupStore
         }
     }
 
-    private string[] NamesIn(string folder)
+    private string[] NamesIn(string folder, CancellationToken stop)
     {
+        string NameOf(string file)
+        {
+            stop.ThrowIfCancellationRequested();
+            Interlocked.Increment(ref _namesRead);
+            return folder + Path.GetFileName(file);
+        }
+
         try
         {
-            var names = Directory.EnumerateFiles(Path.Combine(Address, folder)).Select(file => folder + Path.GetFileName(file));
+            var names = Directory.EnumerateFiles(Path.Combine(Address, folder)).Select(NameOf);
             return [.. names.Where(StoreNames.IsName).Order(StringComparer.Ordinal)];
         }
         catch (DirectoryNotFoundException)

@@ -28,10 +28,16 @@ public interface IBackupStore
     /// <param name="cancellationToken">Stops waiting.</param>
     IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken);
 
-    /// <summary>Deletes an object, if it exists.</summary>
+    /// <summary>Deletes an object, if it exists and no retention rule of the storage protects it.</summary>
     /// <param name="name">The object's name.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     Task DeleteAsync(string name, CancellationToken cancellationToken);
+}
+
+/// <summary>A store that reads a whole folder before it lists the first name. Its progress tells slow from stuck.</summary>
+internal interface ISortingStore
+{
+    long NamesRead { get; }
 }
 
 /// <summary>An object in an <see cref="IBackupStore"/>.</summary>

@@ -9,7 +9,7 @@ public sealed class RaftBackupOptions
 
     /// <summary>
     /// A folder that all nodes share, <c>s3://BUCKET/PREFIX</c> or <c>azblob://CONTAINER/PREFIX</c>. The last two need the
-    /// package Raft.Actors.S3 or Raft.Actors.AzureBlobs.
+    /// package Raft.Actors.S3 or Raft.Actors.AzureBlobs. <c>off</c> ends the backups of a service that had some.
     /// </summary>
     public string? To { get; set; }
 
@@ -18,6 +18,9 @@ public sealed class RaftBackupOptions
 
     /// <summary>A random text of at least 32 characters that encrypts the backups. Without it they can't be restored.</summary>
     public string? Key { get; set; }
+
+    /// <summary>The key before <see cref="Key"/>. It only reads, and lets the service change its key.</summary>
+    public string? OldKey { get; set; }
 
     /// <summary>The time after which a service that has changed gets a new base; a day by default.</summary>
     public TimeSpan Every { get; set; } = TimeSpan.FromDays(1);
@@ -31,6 +34,15 @@ public sealed class RaftBackupOptions
     /// <inheritdoc cref="Layout.HistoryMark.IsOfNodeProgram"/>
     internal bool IsOfNodeProgram { get; set; }
 
+    /// <exception cref="RaftConfigurationException">Another option needs backups.</exception>
+    internal bool IsOff()
+    {
+        var isOff = BackupText.IsOff(To) && Store is null;
+        return isOff && RestoreIfEmpty
+            ? throw new RaftConfigurationException("The backups are off, so a node without data could not restore them.")
+            : isOff;
+    }
+
     /// <exception cref="RaftConfigurationException">An option is wrong.</exception>
     internal IBackupStore OpenStore()
     {
@@ -38,8 +50,9 @@ public sealed class RaftBackupOptions
         var problem = string.IsNullOrWhiteSpace(To) == (Store is null) ? "Backups need either an address in To or a Store."
             : Key?.Trim().Length < MinKeyLength
                 ? $"The key of the backups needs at least {MinKeyLength} random characters, as from: openssl rand -hex 32."
+            : OldKey is not null && Key is null ? "The backups have an old key, and lack the new one."
             : !IsPlausible(Every) || !IsPlausible(Keep) ? "Every and Keep of the backups must be from a second to 100 years."
-            : Keep < Every ? "Keep of the backups must not be shorter than Every. Write it in days, such as 90d; m means minutes."
+            : Keep < Every ? "Keep of the backups must not be shorter than Every."
             : null;
         return problem is null ? Store ?? BackupStores.Open(To!) : throw new RaftConfigurationException(problem);
     }

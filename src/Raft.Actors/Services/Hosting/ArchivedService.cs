@@ -18,6 +18,8 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
 
     public IArchivedGroup First => field ??= Ready.First;
 
+    public NodeArchiving Process => NodeArchiving.Of(system)!;
+
     public TimeSpan Now => system.Scheduler.HighResMonotonicClock;
 
     public DateTimeOffset UtcNow => system.Scheduler.Now;

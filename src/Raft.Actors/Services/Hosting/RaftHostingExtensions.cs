@@ -121,10 +121,11 @@ public static class RaftHostingExtensions
     public static AkkaConfigurationBuilder WithRaftBackup(
         this AkkaConfigurationBuilder builder, Action<RaftBackupOptions> configure)
     {
-        if (builder.Setups.OfType<BackupSetup>().Any())
+        if (builder.Setups.Any(setup => setup is BackupSetup or BackupsOff))
             throw new RaftConfigurationException("The backups are set up twice; a service has one address for them.");
         var options = new RaftBackupOptions();
         configure(options);
+        if (options.IsOff()) return builder.AddSetup(new BackupsOff());
         var setup = new BackupSetup(options);
         return builder.AddSetup(setup).AddSetup(new NodeArchiving(setup.Bucket.Address));
     }

@@ -23,6 +23,9 @@ internal sealed class BackupSetup(RaftBackupOptions options) : Setup
     public Bucket Bucket { get; } = RaftArchive.BucketOf(options);
 }
 
+/// <summary>The operator has said that the service has no backups any more.</summary>
+internal sealed class BackupsOff : Setup;
+
 /// <summary>The automatic backups of one process: the restore before its groups start, and the archiver afterwards.</summary>
 internal sealed class ServiceBackups
 {
@@ -70,12 +73,15 @@ internal sealed class ServiceBackups
     /// <exception cref="RaftConfigurationException">The process can neither restore nor join.</exception>
     public static ServiceBackups? Prepare(ActorSystem system, RaftSetup program)
     {
-        if (system.Settings.Setup.Get<BackupSetup>() is not { HasValue: true, Value: var setup } || program.Groups.Count == 0)
+        if (program.Groups.Count == 0) return null;
+        if (system.Settings.Setup.Get<BackupSetup>() is not { HasValue: true, Value: var setup })
+        {
+            RememberFormer(system, program);
             return null;
+        }
+
         if (setup.Options.To is { } to && BackupText.IsFolder(to)) LastingFolder.Require(system, "the folder of the backups", to);
-        var config = system.Settings.Config;
-        var first = PlacementPlan.Of(config, program)?.ConfigOfSystem ?? RaftConfig.ForGroup(config, program.Groups[0].Id);
-        var backups = new ServiceBackups(system, setup, new RaftSettings(first));
+        var backups = new ServiceBackups(system, setup, FirstOf(system, program));
         try
         {
 #pragma warning disable VSTHRD002, RS0030 // No actor runs on the thread that starts the host.
@@ -118,8 +124,26 @@ internal sealed class ServiceBackups
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 1) return;
         var archiver = new Archiver(_service, _setup.Bucket, _setup.Options);
-        _ = (_listening.Value, archiver.RunAsync(_stopping));
+        var watch = new ArchiveWatch(_service, _setup.Bucket, _setup.Options, new BackupMemory(JournalSetup.FolderOf(_system)));
+        _ = (_listening.Value, archiver.RunAsync(_stopping), watch.RunAsync(_stopping));
         RunningGroups.Of(_system).AfterWork = () => archiver.FlushAsync(FlushTime, _stopping);
+    }
+
+    private static RaftSettings FirstOf(ActorSystem system, RaftSetup program) => new(
+        PlacementPlan.Of(system.Settings.Config, program)?.ConfigOfSystem
+        ?? RaftConfig.ForGroup(system.Settings.Config, program.Groups[0].Id));
+
+    /// <summary>A deployment that loses the setting must not end the alarms with it.</summary>
+    private static void RememberFormer(ActorSystem system, RaftSetup program)
+    {
+        var memory = new BackupMemory(JournalSetup.FolderOf(system));
+        if (system.Settings.Setup.Get<BackupsOff>().HasValue) memory.Forget();
+        if (memory.Last is not var (address, _)) return;
+        var first = FirstOf(system, program);
+        var warning = $"{first.NodeId} had backups at {address}, and has started without that setting. Set the address again; "
+            + "or to end the backups, set it to off for one start.";
+        system.GetOrAdd(_ => new FormerBackups(first.Group, address, warning));
+        Logging.GetLogger(system, typeof(Archiver)).Warning("{Warning}", warning);
     }
 
     private async Task<bool?> HasDataAsync()

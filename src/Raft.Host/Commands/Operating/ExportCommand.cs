@@ -86,7 +86,7 @@ internal static class ExportCommand
         }
 
         var json = JsonSerializer.Serialize(new { file = path, actors = pages.Actors }, NodeApi.Json);
-        var text = Readable.Printable($"{path} holds {Readable.Count(pages.Actors, "actor")}.");
+        var text = Readable.Printable($"{path} holds {Readable.Count(pages.Actors, "actor")}, without reminders or messages.");
         await call.PrintAsync(text, json, (output, line) => Terminal.WriteLine(output, line, Tone.Good)).ConfigureAwait(false);
     }
 

@@ -30,8 +30,7 @@ internal static class RestoreCommand
         var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: accept a backup with no valid signature." };
         var group = new Option<string>("--group") { Description = "For a backup of one group of a service: the group's name." };
         var at = AtOption();
-        var history = NumberOption(
-            "--history", "For an address to which several services have written: the number that raft backups shows.");
+        var history = HistoryOption();
         var span = NumberOption("--span", "After a wrong clock: which of a history's rows in raft backups is meant, from 1.");
         var drill = new Option<bool>("--drill") { Description = "Make a copy that never runs effects, reminders or backups." };
         var floor = new FloorOptions();
@@ -58,6 +57,9 @@ internal static class RestoreCommand
             return ExitCode.Done;
         });
     }
+
+    public static Option<int?> HistoryOption() =>
+        NumberOption("--history", "For an address to which several services have written: the number that raft backups shows.");
 
     private static Option<string> AtOption() => new Option<string>("--at")
     {

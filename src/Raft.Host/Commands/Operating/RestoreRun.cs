@@ -17,6 +17,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
     private readonly Progress _progress = new(console.Error);
     private Func<Exception, bool>? _isProblem;
     private NewCluster? _cluster;
+    private bool _isOfService;
 
     private NodeId Self => request.Members[0];
 
@@ -42,8 +43,17 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
             throw;
         }
 
+        if (_isOfService) await console.Output.WriteLineAsync(PlaceOfFolder());
         await console.Output.WriteLineAsync(
             "A token that was revoked after the backup is valid again: check raft token list, and repeat raft token revoke.");
+    }
+
+    private string PlaceOfFolder()
+    {
+        var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(request.Folder));
+        return Path.GetFileName(path) == Self.Value
+            ? $"A service of UseRaft finds this folder only with Raft:Data={Path.GetDirectoryName(path)}."
+            : $"A service of UseRaft finds {path} only if you move it into Raft:Data, under the name {Self}.";
     }
 
     private string? WhyMisused(string source, bool isAddress) =>
@@ -119,7 +129,7 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
     private OfflineFolder Open(RestoreFolder target, bool isOfService)
     {
         var folder = new OfflineFolder(target.Unfinished, variables, isOfService);
-        _isProblem = folder.IsProblem;
+        (_isProblem, _isOfService) = (folder.IsProblem, isOfService);
         return folder;
     }
 

@@ -36,7 +36,7 @@ internal static class NodeCommand
               RAFT_JOURNAL                sqlite, for a file in the data folder, or postgres; default: sqlite
               RAFT_JOURNAL_CONNECTION     the PostgreSQL database: Host=...;Database=...;Username=...;Password=...
               RAFT_BACKUP_TO              where automatic backups go: a folder, s3://BUCKET/PREFIX or azblob://CONTAINER/PREFIX
-              RAFT_BACKUP_KEY, RAFT_BACKUP_EVERY, RAFT_BACKUP_KEEP, RAFT_BACKUP_RESTORE_IF_EMPTY
+              RAFT_BACKUP_KEY, RAFT_BACKUP_OLD_KEY, RAFT_BACKUP_EVERY, RAFT_BACKUP_KEEP, RAFT_BACKUP_RESTORE_IF_EMPTY
                                           their encryption, schedule (1d) and retention (7d), and a restore at the start
               RAFT_HTTP                   host:port for HTTP, with HTTPS unless it is loopback; default: 0.0.0.0:8080
               RAFT_REQUIRE_TOKENS         0 opens the API to everybody who reaches it; default: 1

@@ -11,6 +11,8 @@ internal sealed class ArchiveChecks
     public const string Source = "docs/design/archive.md";
     public const string Restores = "listed points restore";
 
+    private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(1);
+
     private readonly SimulatedWorld _world;
     private readonly MemoryBucket _objects;
     private readonly Bucket _bucket;
@@ -41,9 +43,9 @@ internal sealed class ArchiveChecks
     public IReadOnlyList<RestoredPoint> Points => _points;
 
     /// <summary>Returns the date of the running process. An archiver can prune only by the dates that it has read.</summary>
-    public DateTimeOffset ReadClock()
+    public DateTimeOffset ReadClock(ArchiveFaults faults)
     {
-        var now = _world.System.Scheduler.Now;
+        var now = _world.System.Scheduler.Now + faults.ClockErrorAt(_world.Loop.Now);
         if (now > _latestDate) _latestDate = now;
         return now;
     }
@@ -66,7 +68,7 @@ internal sealed class ArchiveChecks
             var tags = history.Mark.Writers;
             if (!_single.Holds(tags.Count > 0 && former?.Writers?.Intersect(tags).Any() != true))
                 _single.Violated("the service knows all writers of its history", $"it begins history {history.Number}");
-            await ExamineAsync(history, contents, rereads).ConfigureAwait(false);
+            if (!_histories[history.Number].IsGivenUp) await ExamineAsync(history, contents, rereads).ConfigureAwait(false);
         }
     }
 
@@ -83,6 +85,13 @@ internal sealed class ArchiveChecks
             ? history.Spans.Any(span => span.From <= point.Plan.Date && point.Plan.Date <= span.To)
             : newest.Generations.Any(one => one.Number == point.Plan.Header.Current.Generation);
         RequireRecent(seen.Points, IsListed);
+        foreach (var former in newest.GivesUpFormer ? stored.Mark.Replaces : [])
+        {
+            if (!_kept.Holds(seen.Points.Exists(IsOld)))
+                _kept.Violated($"no point of history {stored.Number} is old", $"it gives up history {former.Name.Number}");
+            _histories[former.Name.Number].IsGivenUp = true;
+        }
+
         if (history.Problem is { } problem) throw new InvalidDataException(problem);
         foreach (var point in seen.Points.Skip(rereads ? 0 : known).Where(IsListed))
         {
@@ -116,15 +125,21 @@ internal sealed class ArchiveChecks
     /// <summary>A restore to the oldest time that is promised needs the last point before it, too.</summary>
     private void RequireRecent(List<RestoredPoint> points, Predicate<RestoredPoint> isListed)
     {
-        foreach (var point in points.Skip(points.FindLastIndex(one => one.Plan.Date <= _latestDate - _keep)))
+        foreach (var point in points.Skip(points.FindLastIndex(IsOld)))
         {
             if (!_kept.Holds(isListed(point)))
                 _kept.Violated($"a restore within the last {_keep.TotalSeconds:0} s needs {point}", "it is not listed");
         }
     }
 
+    /// <summary>A wrong date alone makes no point old.</summary>
+    private bool IsOld(RestoredPoint point) => point.Plan.Date <= _latestDate - _keep && point.Parts.Any(
+        part => part.Group.Committed.Entries[^1].Time - part.Group.Committed.Entries[part.End - 1].Time + Rounding >= _keep);
+
     private sealed class SeenHistory
     {
+        public bool IsGivenUp { get; set; }
+
         public List<RestoredPoint> Points { get; } = [];
 
         public long Newest { get; set; }

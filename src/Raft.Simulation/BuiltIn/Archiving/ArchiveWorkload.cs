@@ -28,18 +28,22 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     private RaftBackupOptions _options = null!;
     private ArchiveFaults _faults = null!;
     private ArchiveChecks _checks = null!;
+    private OrderlyStop _stop = null!;
     private PaymentAudit _audit = null!;
     private SplittingService? _splits;
     private int _archiversPerProcess;
     private int _payments;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _first._checks.Rules, .. _first._audit.Rules];
+    public override IEnumerable<WorkloadRule> Rules =>
+        [.. base.Rules, .. _first._checks.Rules, _first._stop.Rule, .. _first._audit.Rules];
 
     /// <inheritdoc/>
     public override string? Unfinished => Group.World.Callers.Any(caller => caller.IsWaiting) ? "a client still waits"
         : _first._splits is { IsFinished: false } ? "a split or a call is under way"
         : base.Unfinished is { } left ? left
+        : Group.World.Hosts.Select(host => host.Process?.Archiving!.Warning).FirstOrDefault(one => one is not null) is { } warning
+            ? warning
         : _first._checks.Points is [.., var newest] && newest.Parts[Group.Number].HasAllCommands ? null
         : "no point of the archive has all commands";
 
@@ -63,6 +67,11 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         };
         _faults = new ArchiveFaults(random) { AreOver = world.Options.IsWithoutFaults };
         (_checks, _audit) = (new ArchiveChecks(world, _objects, _options), new PaymentAudit(group));
+        _stop = new OrderlyStop(world, _checks);
+        world.Loop.Schedule(random.Between(TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(30)), () =>
+        {
+            if (!_faults.AreOver) _stop.Begin();
+        });
 
         // A deposed leader overlaps with the next one only briefly, and a small budget leads to gaps.
         (_archiversPerProcess, var budget) = (random.Chance(0.4) ? 2 : 1, random.Chance(0.4) ? 4 << 10 : 1 << 20);
@@ -127,16 +136,19 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
     protected override void Start(ActorProcess process)
     {
         base.Start(process);
-        var service = new ArchivingProcess(Group.World, process.Process, _faults, _checks.ReadClock);
+        var service = new ArchivingProcess(Group.World, process.Process, _faults, () => _checks.ReadClock(_faults));
         var store = new FaultyStore(_objects, _faults, Group.Loop, process.Process.Tasks);
+        var bucket = new Bucket(store, _options.Key, service.PauseAsync);
+        process.Run(() => new ArchiveWatch(service, bucket, _options, new BackupMemory(folder: null)).RunAsync(process.Stopping));
         for (var i = 0; i < _archiversPerProcess; i++)
         {
+            var archiver = new Archiver(service, bucket, _options);
+            _stop.OnStarted(process, archiver);
             process.Run(async () =>
             {
                 await service.PauseAsync(_faults.Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1)), process.Stopping)
                     .ConfigureAwait(false);
-                await new Archiver(service, new Bucket(store, _options.Key, service.PauseAsync), _options)
-                    .RunAsync(process.Stopping).ConfigureAwait(false);
+                await archiver.RunAsync(process.Stopping).ConfigureAwait(false);
             });
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Archives.Writing;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
 
@@ -16,6 +17,8 @@ internal sealed class ArchivingProcess(
     public NodeId Self => process.Host.Nodes[0].Settings.NodeId;
 
     public IArchivedGroup First => _groups[0];
+
+    public NodeArchiving Process => process.Archiving!;
 
     public TimeSpan Now => process.Clock(world.Loop.Now);
 

@@ -49,6 +49,8 @@ public sealed class BackupsCommandTests : IDisposable
 
     [Theory]
     [InlineData("RAFT_BACKUP_KEEP", "7")]
+    [InlineData("RAFT_BACKUP_KEEP", "3000m")]
+    [InlineData("RAFT_BACKUP_TO", "off")]
     [InlineData("RAFT_BACKUP_KEY", "secret")]
     [InlineData("RAFT_BACKUP_KEY", "")]
     [InlineData("RAFT_BACKUP_KEY", "\"\"")]
@@ -64,6 +66,17 @@ public sealed class BackupsCommandTests : IDisposable
 
         Assert.Contains(name, why, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", why, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(-3, "3 h")]
+    [InlineData(3, "in the future")]
+    public void A_point_that_is_old_or_in_the_future_fails_the_check_of_its_age(int hours, string why)
+    {
+        var failed = Assert.Throws<CommandFailedException>(
+            () => BackupsCommand.RequireAge(DateTimeOffset.UtcNow.AddHours(hours), maxAge: TimeSpan.FromHours(2)));
+
+        Assert.Contains(why, failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,6 +99,8 @@ public sealed class BackupsCommandTests : IDisposable
         await CommandLine.ExpectAsync(ExitCode.Failed, ["backups", Address]);
         var listed = await CommandLine.RunAsync([], ["backups", Address, "--json"], false, Settings("n1"), default);
         var time = $"{JsonNode.Parse(listed.EndedWith(ExitCode.Done).Output)!["histories"]![0]!["spans"]![0]!["to"]}";
+        string[] check = ["backups", Address, "--verify", "--max-age", "2h"];
+        Assert.Contains(time, await CommandLine.ExpectAsync(ExitCode.Done, check, Settings("n1")), StringComparison.Ordinal);
         var said = await RestoreAsync(ExitCode.Done, "--at", time, "--drill");
         Assert.All([time, "raft token revoke"], text => Assert.Contains(text, said, StringComparison.Ordinal));
 

@@ -3,6 +3,7 @@ using Raft.Actors.Archives;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
@@ -56,6 +57,35 @@ public sealed class ArchiveTests
 
         Assert.Equal(("tenant", 1), (await shop.NameInAsync("tenant"), await CoinsAsync(shop, "till")));
         Assert.All(await shop.StatusesAsync(), status => Assert.True(status.CommitIndex.Value > int.MaxValue));
+    }
+
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData("", false)]
+    [InlineData("raft.state-store-after-bytes = 1", true)]
+    public async Task A_service_that_is_restored_again_and_again_keeps_its_writes_without_a_new_base(string hocon, bool isSigned)
+    {
+        await using var shop = NewShop(out var backups);
+        void Sign(AkkaConfigurationBuilder akka) =>
+            akka.WithRaftTls(shop.PathOf("certs"), tls => (tls.CreateCertificates, tls.SignLog) = (true, isSigned));
+        shop.More += akka => Sign(akka.AddHocon(hocon, HoconAddMode.Prepend));
+        await shop.StartAsync("n1");
+        for (var history = 2; history <= 4; history++)
+        {
+            await AddCoinAsync(shop, "till");
+            await ArchivedAsync(shop, backups);
+            await shop.StopAsync();
+            shop.Lose("n1");
+            var folder = Directory.CreateDirectory(Path.Combine(backups.To!, $"{history:d6}"));
+            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "bases"), "No base can be written into a file.");
+            await using (var node = await RaftOfflineNode.OpenAsync(
+                "shop", "n1", akka => Sign(akka.WithSqliteJournal(shop.PathOf("n1")))))
+                await node.RestoreArchiveAsync(backups, ["n1"]);
+            await shop.StartAsync("n1");
+        }
+
+        await shop.StopAsync();
+        await shop.StartAsync("n1");
+        Assert.Equal(3, await CoinsAsync(shop, "till"));
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]

@@ -3,6 +3,7 @@ using Raft.Actors.Archives;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
 
@@ -151,6 +152,23 @@ public sealed class BackupGapsTests : IDisposable
 
     private static async Task PutAsync(Service service, string group, string key) =>
         await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).PutAsync(key, new byte[1], WriteCondition.None);
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_that_has_lost_the_address_of_its_backups_warns_until_they_are_turned_off()
+    {
+        async Task<BackupStatus?> StatusAsync(params string[] settings)
+        {
+            await using var service = await StartAsync(hasTickets: false, ["Placement=false", .. settings]);
+            return (await service.Get<RaftGroups>().GetGroup("locks").GetStatusAsync(TimeSpan.FromSeconds(10))).Backup;
+        }
+
+        await using (await StartAsync(hasTickets: false, "Placement=false", $"Backup:To={Backups.To}"))
+            await Eventually.TrueAsync(() => Task.FromResult(File.Exists(Path.Combine(Folder, "n1", "last-backups"))));
+
+        Assert.Contains($"had backups at {Backups.To}", (await StatusAsync())?.Warning, StringComparison.Ordinal);
+        Assert.Null(await StatusAsync("Backup:To=off"));
+        Assert.Null(await StatusAsync());
+    }
 
     private static async Task<bool> HasAsync(Service service, string group, string key) =>
         (await new KeyValueClient(service.Get<RaftGroups>().GetClient(group)).GetAsync(key)).Value is not null;

@@ -6,7 +6,9 @@ namespace Raft.Actors.Archives.Layout;
 /// <param name="store">The store.</param>
 /// <param name="key">The user's key; null for none.</param>
 /// <param name="pause">Waits.</param>
-internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, CancellationToken, Task> pause)
+/// <param name="oldKey">A key for reading; null for none.</param>
+internal sealed class Bucket(
+    IBackupStore store, string? key, Func<TimeSpan, CancellationToken, Task> pause, string? oldKey = null)
 {
     private const int ReadBytes = 64 << 10;
     private const int MaxDownloads = 5;
@@ -25,6 +27,10 @@ internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, Can
 
     /// <summary>The same store, for objects that a process with another key must read too.</summary>
     public Bucket Plain => new(store, key: null, pause);
+
+    /// <summary>Returns the same store with the key that has this id, if that is the old one.</summary>
+    public Bucket With(string keyId) =>
+        keyId != KeyId && oldKey is not null && new Bucket(store, oldKey, pause) is var old && old.KeyId == keyId ? old : this;
 
     public long StoredLength(long length) => _cipher is null ? length : ObjectCipher.LengthOf(length);
 
@@ -70,7 +76,7 @@ internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, Can
         var objects = store.ListAsync(folder, call.Token).GetAsyncEnumerator(call.Token);
         try
         {
-            while (await WithinAsync(objects.MoveNextAsync().AsTask(), call).ConfigureAwait(false)) yield return objects.Current;
+            while (await ListedAsync(objects.MoveNextAsync().AsTask(), call).ConfigureAwait(false)) yield return objects.Current;
         }
         finally
         {
@@ -131,6 +137,17 @@ internal sealed class Bucket(IBackupStore store, string? key, Func<TimeSpan, Can
         var buffer = new byte[ReadBytes];
         while (await WithinAsync(content.ReadAsync(buffer, call.Token).AsTask(), call).ConfigureAwait(false) is > 0 and var count)
             yield return buffer.AsMemory(0, count);
+    }
+
+    private async Task<bool> ListedAsync(Task<bool> next, CancellationTokenSource call)
+    {
+        long? Progress() => (store as ISortingStore)?.NamesRead;
+        for (var seen = Progress(); !await EndsAsync(next, Patience, call.Token).ConfigureAwait(false); seen = Progress())
+        {
+            if (Progress() == seen) throw GiveUp(call, Patience);
+        }
+
+        return await next.ConfigureAwait(false);
     }
 
     private async Task<T> WithinAsync<T>(Task<T> work, CancellationTokenSource call) =>

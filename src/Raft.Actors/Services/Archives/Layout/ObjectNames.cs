@@ -8,6 +8,9 @@ internal static class ObjectNames
     public const string Marks = "histories/";
     public const string Calls = "calls/";
 
+    /// <summary>Exists while there are calls, because stores charge ten times as much for a listing as for a read.</summary>
+    public const string Bell = Calls + "bell";
+
     /// <summary>
     /// Segments count down from here, because stores list only in ascending order, and a new leader needs the newest.
     /// </summary>
@@ -25,10 +28,10 @@ internal static class ObjectNames
     public static string Base(int history, long generation, string group, long tag) =>
         $"{Bases(history)}{generation:d12}.{group}.{tag:x16}.backup";
 
-    /// <summary>Returns whether it is a call or an answer, and no object of somebody else's.</summary>
-    public static bool IsOfCall(string name) =>
-        name[Calls.Length..].Split('.') is ([_] or [_, "data" or "empty", _, ..]) and [{ Length: 16 } tag, ..]
-        && tag.All(char.IsAsciiHexDigitLower);
+    /// <summary>Returns whether it is the bell, a call or an answer, and no object of somebody else's.</summary>
+    public static bool IsOfCall(string name) => name == Bell
+        || (name[Calls.Length..].Split('.') is ([_] or [_, "data" or "empty", _, ..]) and [{ Length: 16 } tag, ..]
+            && tag.All(char.IsAsciiHexDigitLower));
 
     /// <summary>Like the two below, it returns null for an object of somebody else's.</summary>
     public static int? HistoryOf(string mark) => (int?)NumberIn(Path.GetFileName(mark), digits: 6);

@@ -28,4 +28,7 @@ internal static class SegmentHeaders
     /// <summary>Returns the name of a base that is missing or has another size; null if there is none.</summary>
     public static string? FindLost(this BaseSet set, Dictionary<string, long> stored) =>
         set.Bases.FirstOrDefault(one => stored.GetValueOrDefault(one.Name) != one.Length)?.Name;
+
+    /// <summary>Whether a group takes its state from the history's parent.</summary>
+    public static bool Inherits(this BaseSet set) => set.Bases.Any(one => one.Inherited is not null);
 }

@@ -1,19 +1,24 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Archives.Layout;
 
 /// <summary>The objects of one history. Thread-safe.</summary>
 internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
 {
-    public Bucket Bucket => bucket;
+    /// <summary>The store, with the history's key if that is known.</summary>
+    public Bucket Bucket { get; } = bucket.With(mark.KeyId);
 
     public HistoryMark Mark => mark;
 
     public int Number => mark.Number;
 
+    public HistoryName Name => new(mark.Number, mark.Began);
+
     /// <summary>Why its objects can't be read, as a sentence; null if they can.</summary>
     public string? WhyUnreadable => mark.FirstGroup is null ? $"The object {ObjectNames.Mark(Number)} is missing or damaged."
-        : mark.KeyId == bucket.KeyId ? null
+        : mark.KeyId == Bucket.KeyId ? null
         : mark.KeyId.Length == 0 ? $"History {Number} is not encrypted: leave the key out."
-        : $"History {Number} is encrypted, and needs {(bucket.KeyId.Length == 0 ? "its" : "another")} key.";
+        : $"History {Number} is encrypted, and needs {(Bucket.KeyId.Length == 0 ? "its" : "another")} key.";
 
     /// <summary>Whether its service has taken the place of another history's.</summary>
     public bool Succeeds(StoredHistory other) => mark.IsSuccessor && other.Number < Number && !mark.Others.Contains(other.Number);
@@ -22,7 +27,7 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     /// Whether the store still has this history. After a mount or an unmount it may have none, or another with the same number.
     /// </summary>
     public async Task<bool> IsThereAsync(CancellationToken stop) =>
-        mark.Equals(await ReadMarkAsync(bucket, Number, stop).ConfigureAwait(false));
+        mark.Equals(await ReadMarkAsync(Bucket, Number, stop).ConfigureAwait(false));
 
     /// <summary>Returns all histories at an address, the oldest first.</summary>
     public static async Task<List<StoredHistory>> ListAsync(Bucket bucket, CancellationToken stop)
@@ -37,13 +42,29 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
         return all;
     }
 
+    /// <returns>Null if the store does not have it.</returns>
+    public static async Task<StoredHistory?> FindAsync(Bucket bucket, HistoryName name, CancellationToken stop) =>
+        new StoredHistory(bucket, await ReadMarkAsync(bucket, name.Number, stop).ConfigureAwait(false)) is var found
+        && found.Name == name
+            ? found
+            : null;
+
+    /// <summary>Creates the mark.</summary>
+    /// <returns>False if its number is taken.</returns>
+    public Task<bool> TryMarkAsync(CancellationToken stop) =>
+        Bucket.Plain.CreateAsync(ObjectNames.Mark(Number), [ArchiveFrames.Of(mark)], stop);
+
+    /// <summary>Returns the number of the newest segment; 0 for none.</summary>
+    public async Task<long> LastSegmentAsync(CancellationToken stop) =>
+        (await SegmentsAsync(stop).FirstOrDefaultAsync(stop).ConfigureAwait(false)).Number;
+
     /// <summary>Returns the numbers and sizes of the segments, the newest first.</summary>
     public IAsyncEnumerable<(long Number, long Length)> SegmentsAsync(CancellationToken stop) =>
-        bucket.ListAsync(ObjectNames.Log(Number), stop).Select(one => (Number: ObjectNames.NumberOf(one.Name) ?? 0, one.Length))
+        Bucket.ListAsync(ObjectNames.Log(Number), stop).Select(one => (Number: ObjectNames.NumberOf(one.Name) ?? 0, one.Length))
             .Where(one => one.Number > 0);
 
     /// <summary>Returns the sizes of the bases by their names.</summary>
-    public ValueTask<Dictionary<string, long>> BasesAsync(CancellationToken stop) => bucket
+    public ValueTask<Dictionary<string, long>> BasesAsync(CancellationToken stop) => Bucket
         .ListAsync(ObjectNames.Bases(Number), stop)
         .ToDictionaryAsync(one => one.Name, one => one.Length, cancellationToken: stop);
 
@@ -68,7 +89,7 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     }
 
     public Task<SegmentHeader> ReadHeaderAsync(long number, CancellationToken stop) =>
-        bucket.ReadAsync(ObjectNames.Segment(Number, number), content => HeaderInAsync(content, number), stop);
+        Bucket.ReadAsync(ObjectNames.Segment(Number, number), content => HeaderInAsync(content, number), stop);
 
     /// <returns>Null if it is missing or damaged.</returns>
     public async Task<SegmentHeader?> TryReadHeaderAsync(long number, CancellationToken stop)
@@ -83,7 +104,7 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
         }
     }
 
-    public Task<(SegmentHeader Header, SegmentBody Body)> ReadAsync(long number, CancellationToken stop) => bucket.ReadAsync(
+    public Task<(SegmentHeader Header, SegmentBody Body)> ReadAsync(long number, CancellationToken stop) => Bucket.ReadAsync(
         ObjectNames.Segment(Number, number),
         async content => (
             await HeaderInAsync(content, number).ConfigureAwait(false),
@@ -96,8 +117,8 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     {
         var name = ObjectNames.Segment(Number, header.Number);
         ReadOnlyMemory<byte>[] frames = [ArchiveFrames.Of(header), ArchiveFrames.Of(body)];
-        if (!await bucket.CreateAsync(name, frames, stop).ConfigureAwait(false)) return false;
-        var isWhole = await bucket.ReadAsync(name, stored => ArchiveFrames.AreInAsync(stored, frames), stop)
+        if (!await Bucket.CreateAsync(name, frames, stop).ConfigureAwait(false)) return false;
+        var isWhole = await Bucket.ReadAsync(name, stored => ArchiveFrames.AreInAsync(stored, frames), stop)
             .ConfigureAwait(false);
         return isWhole ? true : throw new InvalidDataException($"The object {name} was read back with other bytes.");
     }

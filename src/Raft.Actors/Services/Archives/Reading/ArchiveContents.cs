@@ -1,5 +1,6 @@
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
 
 namespace Raft.Actors.Archives.Reading;
 
@@ -13,6 +14,8 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
 
     public IReadOnlyList<BackupHistory> Histories => [.. histories.Select(one => one.Describe())];
 
+    public HistoryContents this[StoredHistory history] => histories.First(one => one.History == history);
+
     public static async Task<ArchiveContents> ReadAsync(Bucket bucket, CancellationToken stop)
     {
         List<HistoryContents> all = [];
@@ -21,7 +24,8 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
         {
             try
             {
-                all.Add(await HistoryContents.ReadAsync(history, stop).ConfigureAwait(false));
+                var parent = all.Find(one => one.History.Name == RaftCodec.FromProto(history.Mark.Parent)?.History);
+                all.Add(await HistoryContents.ReadAsync(history, parent, stop).ConfigureAwait(false));
             }
             catch (IOException e) when (history != stored[^1])
             {

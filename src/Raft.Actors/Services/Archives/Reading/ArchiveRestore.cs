@@ -60,7 +60,8 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
             await WriteLogAsync(plan, all.ToDictionary(one => one.Id), stop).ConfigureAwait(false);
 
             // A start looks at the first group to see whether a restore is complete.
-            foreach (var (import, events) in all.Select(one => (one.Import, one.Log.End(one.End, one.Cluster))).Reverse())
+            var ends = all.Select(one => (one.Import, one.Log.End(one.End, one.Cluster, plan.Origin)));
+            foreach (var (import, events) in ends.Reverse())
                 await import.AppendAsync(events, stop).ConfigureAwait(false);
             return true;
         }
@@ -73,10 +74,11 @@ internal sealed class ArchiveRestore(ActorSystem system, Func<GroupJournal, Raft
     private static async Task WriteLogAsync(RestorePlan plan, Dictionary<GroupId, Target> targets, CancellationToken stop)
     {
         var (batch, bytes) = (new List<(JournalImport Import, RaftEvent Event)>(), 0L);
-        await foreach (var (group, entries) in plan.ReadLogAsync(stop).ConfigureAwait(false))
+        await foreach (var run in plan.ReadLogAsync(stop).ConfigureAwait(false))
         {
-            batch.Add((targets[group].Import, targets[group].Log.Append(entries)));
-            if ((bytes += entries.Sum(entry => entry.EncodedBytes)) < BatchBytes) continue;
+            var (import, log) = (targets[run.Group].Import, targets[run.Group].Log);
+            batch.Add((import, run.Restore is var (end, start) ? log.Continue(end, start) : log.Append(run.Entries)));
+            if ((bytes += run.Entries.Sum(entry => entry.EncodedBytes)) < BatchBytes) continue;
             await WriteAsync().ConfigureAwait(false);
             (batch, bytes) = ([], 0);
         }

@@ -2,11 +2,14 @@ using System.Globalization;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
+using Raft.Actors.Serialization.Proto;
 
 namespace Raft.Actors.Archives.Reading;
 
 /// <summary>What one history can restore, by its newest header and the objects that are there.</summary>
-internal sealed class HistoryContents(StoredHistory history)
+/// <param name="history">The history.</param>
+/// <param name="parent">The one from which its service was restored; null if that is not at the address.</param>
+internal sealed class HistoryContents(StoredHistory history, HistoryContents? parent = null)
 {
     /// <summary>The generations as far as their objects are there.</summary>
     private readonly List<ArchiveGeneration> _whole = [];
@@ -15,6 +18,7 @@ internal sealed class HistoryContents(StoredHistory history)
     private HashSet<string> _based = [];
     private SegmentHeader _header = new();
     private string? _problem = history.WhyUnreadable;
+    private RestorePlan? _origin;
     private bool _hasDamagedEnd;
     private long _bytes;
 
@@ -30,12 +34,15 @@ internal sealed class HistoryContents(StoredHistory history)
 
     public long To => _header.Generations.LastOrDefault()?.To ?? history.Mark.Began;
 
+    /// <inheritdoc cref="BackupHistory.Problem"/>
+    public string? Problem => _problem;
+
     /// <summary>Why the storage has not given its objects, as a sentence; null if it has.</summary>
     public string? Failure { get; init => _problem = field = value; }
 
-    public static async Task<HistoryContents> ReadAsync(StoredHistory history, CancellationToken stop)
+    public static async Task<HistoryContents> ReadAsync(StoredHistory history, HistoryContents? parent, CancellationToken stop)
     {
-        var (contents, last) = (new HistoryContents(history), 0L);
+        var (contents, last) = (new HistoryContents(history, parent), 0L);
         if (history.WhyUnreadable is null) (contents._header, last) = await history.ReadEndAsync(stop).ConfigureAwait(false);
         var bases = await history.BasesAsync(stop).ConfigureAwait(false);
         var segments = await history.SegmentsAsync(stop).ToDictionaryAsync(cancellationToken: stop).ConfigureAwait(false);
@@ -71,16 +78,10 @@ internal sealed class HistoryContents(StoredHistory history)
 
     public BackupHistory Describe()
     {
-        var spans = new List<BackupSpan>();
         var at = DateTimeOffset.FromUnixTimeMilliseconds;
-        foreach (var generation in _whole)
-        {
-            if (generation.FollowsGap) spans.Add(new BackupSpan(at(generation.From), at(generation.To)));
-            else spans[^1] = spans[^1] with { To = at(generation.To) };
-        }
-
+        var spans = Periods().GroupBy(one => one.Span, (_, all) => new BackupSpan(at(all.First().From), at(all.Last().To)));
         var cluster = new ClusterId(history.Mark.FirstGroup?.Cluster ?? "");
-        return new BackupHistory(history.Number, cluster, at(history.Mark.Began), spans, _bytes, _problem);
+        return new BackupHistory(history.Number, cluster, at(history.Mark.Began), [.. spans], _bytes, _problem);
     }
 
     /// <summary>Returns the last point that is not after a date. It never takes an older one for one that is lost.</summary>
@@ -93,35 +94,30 @@ internal sealed class HistoryContents(StoredHistory history)
         var spans = Describe().Spans;
         if (span > spans.Count) throw new InvalidDataException($"History {history.Number} has no span {span}.");
         if (span is { } named && date == long.MaxValue) date = spans[named - 1].To.ToUnixTimeMilliseconds();
-        var number = 0;
-        var numbers = _whole.ConvertAll(one => one.FollowsGap ? ++number : number);
-        var at = Enumerable.Range(0, _whole.Count)
-            .LastOrDefault(i => _whole[i].From <= date && numbers[i] == (span ?? numbers[i]), defaultValue: -1);
-        var plan = await FindInAsync(date, at, stop).ConfigureAwait(false);
+        var periods = Periods();
+        var at = periods.FindLastIndex(one => one.From <= date && one.Span == (span ?? one.Span));
+        var (found, next) = (periods.ElementAtOrDefault(at), periods.ElementAtOrDefault(at + 1));
+        var endsEarly = next is not null ? next.Span != found?.Span : _hasDamagedEnd || found?.To != To;
+        var plan = found is null || (date > found.To && endsEarly && next?.Generation != found.Generation)
+            ? null
+            : await FindInAsync(found.Generation, date, stop).ConfigureAwait(false);
 
-        // The clock has gone back if an earlier span has later dates.
-        var rivals = spans.Take(numbers[at]).Index()
-            .Where(one => one.Item.From.ToUnixTimeMilliseconds() <= date && one.Item.To >= plan.Date)
-            .Select(one => $"--span {one.Index + 1} from {TextOf(one.Item.From.ToUnixTimeMilliseconds())} to "
-                + TextOf(one.Item.To.ToUnixTimeMilliseconds()))
-            .ToList();
-        return span is not null || date == long.MaxValue || rivals.Count == 1 ? plan : throw new InvalidDataException(
-            $"A clock was wrong, so {TextOf(date)} can mean several points of history {history.Number}. Choose one of these, "
-            + $"which were written in this order: {string.Join("; ", rivals)}.");
+        if (span is null && date != long.MaxValue && found is not null)
+            RefuseIfAmbiguous([.. spans.Take(found.Span)], date, reached: plan?.Point.Date ?? found.To);
+
+        // Holes that have become one may have points between them.
+        var known = found is null ? (long?)null : Math.Max(found.To, plan?.Point.Date ?? 0);
+        if (plan is not null && (date <= known || !endsEarly)) return plan;
+        string[] nearest = [.. new[] { known, next?.From }.OfType<long>().Select(TextOf)];
+        var advice = nearest.Length > 0 ? $"The nearest time for --at is {string.Join(" or ", nearest)}." : "";
+        var wanted = date == long.MaxValue ? "its newest point" : TextOf(date);
+        throw new InvalidDataException($"{_problem} History {history.Number} can't restore {wanted}. {advice}".Trim());
     }
 
-    private async Task<RestorePlan> FindInAsync(long date, int at, CancellationToken stop)
+    /// <summary>Returns the last point of a generation that is not after a date.</summary>
+    /// <exception cref="InvalidDataException">A segment is damaged.</exception>
+    public async Task<RestorePlan> FindInAsync(ArchiveGeneration found, long date, CancellationToken stop)
     {
-        var (found, next) = (_whole.ElementAtOrDefault(at), _whole.ElementAtOrDefault(at + 1));
-        var endsEarly = next?.FollowsGap ?? (_hasDamagedEnd || found?.To != To);
-        if (found is null || (date > found.To && endsEarly))
-        {
-            string[] nearest = [.. new[] { found?.To, next?.From }.OfType<long>().Select(TextOf)];
-            var advice = nearest.Length > 0 ? $"The nearest time for --at is {string.Join(" or ", nearest)}." : "";
-            var wanted = date == long.MaxValue ? "its newest point" : TextOf(date);
-            throw new InvalidDataException($"{_problem} History {history.Number} can't restore {wanted}. {advice}".Trim());
-        }
-
         // Each header knows the newest point up to its segment, so this finds the first segment that reaches the date.
         var (low, high) = (date >= found.To ? found.LastSegment : found.FirstSegment, found.LastSegment);
         while (low < high)
@@ -136,9 +132,63 @@ internal sealed class HistoryContents(StoredHistory history)
             var header = await history.TryReadHeaderAsync(low, stop).ConfigureAwait(false)
                 ?? throw await DamageAsync(history, _whole, low, stop).ConfigureAwait(false);
             if (header.Points.LastOrDefault(one => one.Date <= date) is { } point)
-                return new RestorePlan(history, header, point) { Generations = _whole };
+                return new RestorePlan(history, header, point) { Generations = _whole, Parent = _origin };
             low = Math.Min(low - 1, header.Generations[^1].LastSegment);
         }
+    }
+
+    /// <summary>The clock has gone back if an earlier span has later dates than the last one has reached.</summary>
+    private void RefuseIfAmbiguous(BackupSpan[] spans, long date, long reached)
+    {
+        var rivals = spans.Select(one => (From: one.From.ToUnixTimeMilliseconds(), To: one.To.ToUnixTimeMilliseconds())).Index()
+            .Where(one => one.Index == spans.Length - 1 || (one.Item.From <= date && one.Item.To >= reached))
+            .Select(one => $"--span {one.Index + 1} from {TextOf(one.Item.From)} to {TextOf(one.Item.To)}")
+            .ToList();
+        if (rivals.Count > 1)
+            throw new InvalidDataException(
+                $"A clock was wrong, so {TextOf(date)} can mean several points of history {history.Number}. Choose one of these, "
+                + $"which were written in this order: {string.Join("; ", rivals)}.");
+    }
+
+    /// <summary>Divides the generations at their holes. A hole may begin before its generation's first point.</summary>
+    private List<Period> Periods()
+    {
+        var (periods, span) = (new List<Period>(), 0);
+        foreach (var generation in _whole)
+        {
+            var from = generation.From;
+            if (generation.FollowsGap) span++;
+            foreach (var hole in generation.Holes)
+            {
+                if (hole.To > from) periods.Add(new Period(generation, span++, from, hole.From));
+                else if (!generation.FollowsGap) (periods[^1], span) = (periods[^1] with { To = hole.From }, span + 1);
+                from = hole.To;
+            }
+
+            periods.Add(new Period(generation, span, from, generation.To));
+        }
+
+        return periods;
+    }
+
+    /// <returns>Null if its objects are not all there.</returns>
+    private async Task<RestorePlan?> FindOriginAsync(RestoreOriginMessage origin, CancellationToken stop)
+    {
+        var generation = _whole.Find(one => one.FirstSegment <= origin.Segment && origin.Segment <= one.LastSegment);
+        var header = generation is null ? null : await history.TryReadHeaderAsync(origin.Segment, stop).ConfigureAwait(false);
+        return header?.Points.FirstOrDefault(one => one.Date == origin.Date) is { } point
+            ? new RestorePlan(history, header, point) { Generations = _whole, Parent = _origin }
+            : null;
+    }
+
+    /// <summary>A former history may be deleted once the service has bases of its own.</summary>
+    private async Task<bool> HasOriginAsync(ArchiveGeneration generation, CancellationToken stop)
+    {
+        if (parent is not null) _origin ??= await parent.FindOriginAsync(history.Mark.Parent, stop).ConfigureAwait(false);
+        if (_origin is null && generation == _header.Generations[^1])
+            _problem = $"History {history.Number} builds on a point of history {history.Mark.Parent?.History.Number}, which is "
+                + "missing or can't be read.";
+        return _origin is not null;
     }
 
     private async Task AddAsync(
@@ -154,6 +204,7 @@ internal sealed class HistoryContents(StoredHistory history)
                 var header = await history.ReadHeaderAsync(last, stop).ConfigureAwait(false);
                 var before = _header.Generations.LastOrDefault(one => one.Number < generation.Number);
                 var hasGap = generation.FollowsGap || _whole.Count == 0 || _whole[^1].LastSegment != before!.LastSegment;
+                if (header.Current.Inherits() && !await HasOriginAsync(generation, stop).ConfigureAwait(false)) return;
                 if (header.Current.FindLost(bases) is { } lost) OnLost(lost);
 
                 // A restore replaces a lost base by the one before it.
@@ -171,4 +222,7 @@ internal sealed class HistoryContents(StoredHistory history)
     }
 
     private void OnLost(string name) => _problem = $"The object {name} is missing or damaged.";
+
+    /// <summary>The times of a generation that are in one span.</summary>
+    private sealed record Period(ArchiveGeneration Generation, int Span, long From, long To);
 }

@@ -21,10 +21,21 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     /// <summary>The generations whose objects are there.</summary>
     public IReadOnlyList<ArchiveGeneration> Generations { get; init; } = [];
 
+    /// <summary>The point from which its service was restored; null unless the history has inherited bases.</summary>
+    public RestorePlan? Parent { get; init; }
+
+    /// <summary>
+    /// What a service that is restored from it builds its backups on. Null if an earlier base has taken the place of one, because
+    /// a later restore would then reach another hash chain.
+    /// </summary>
+    public RestoreOrigin? Origin => HasReplacedBase ? null : new(History.Name, Header.Number, Point.Date);
+
     /// <summary>Which groups it lacks, and which bases were replaced by earlier ones, as sentences.</summary>
     public List<string> Warnings { get; } = LeftOutGroups.WarningOf(LeftOutOf(Header, Point)) is { } lack ? [lack] : [];
 
     public DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds(Point.Date);
+
+    private bool HasReplacedBase => _earlier.Count > 0 || Parent?.HasReplacedBase == true;
 
     /// <summary>Returns the groups with the headers of their bases, in the order of the point's ends.</summary>
     public async Task<VerifiedGroup[]> ReadGroupsAsync(CancellationToken stop)
@@ -46,6 +57,13 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     /// <exception cref="InvalidDataException">It is damaged, and no log leads here from an earlier one.</exception>
     public async Task<T?> TryReadBaseAsync<T>(GroupId group, Func<SnapshotBytes, Stream, Task<T>> read, CancellationToken stop)
     {
+        if (Inherits(group.Value))
+        {
+            var found = await Parent!.TryReadBaseAsync(group, read, stop).ConfigureAwait(false);
+            Warnings.AddRange([.. Parent.Warnings.Except(Warnings)]);
+            return found;
+        }
+
         try
         {
             return await ReadBaseAsync(group, read, stop).ConfigureAwait(false);
@@ -70,7 +88,9 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
     public Task<T> ReadBaseAsync<T>(GroupId group, Func<SnapshotBytes, Stream, Task<T>> read, CancellationToken stop)
     {
         var stored = BaseOf(group.Value);
-        return History.Bucket.ReadAsync(stored.Name, ReadAsync, stop);
+        return Inherits(group.Value)
+            ? Parent!.ReadBaseAsync(group, read, stop)
+            : History.Bucket.ReadAsync(stored.Name, ReadAsync, stop);
 
         async Task<T> ReadAsync(Stream content)
         {
@@ -81,10 +101,22 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
 
     /// <summary>Returns each entry between its group's base and the point once, in order.</summary>
     /// <exception cref="InvalidDataException">An object or an entry is missing or damaged.</exception>
-    public async IAsyncEnumerable<(GroupId Group, IReadOnlyList<LogEntry> Entries)> ReadLogAsync(
-        [EnumeratorCancellation] CancellationToken stop)
+    public IAsyncEnumerable<ArchivedRun> ReadLogAsync(CancellationToken stop) =>
+        ReadLogAsync([.. Point.Ends.Select(end => end.Group)], stop);
+
+    private async IAsyncEnumerable<ArchivedRun> ReadLogAsync(string[] groups, [EnumeratorCancellation] CancellationToken stop)
     {
-        var ends = Point.Ends.ToDictionary(end => end.Group, end => end.Last.Index);
+        if (Array.FindAll(groups, Inherits) is [_, ..] inherited)
+        {
+            await foreach (var run in Parent!.ReadLogAsync(inherited, stop).ConfigureAwait(false)) yield return run;
+            foreach (var end in Parent.Point.Ends.IntersectBy(inherited, end => end.Group))
+            {
+                var start = RaftCodec.FromProto(BaseOf(end.Group).Inherited);
+                yield return new(new GroupId(end.Group), []) { Restore = (end, start) };
+            }
+        }
+
+        var ends = Point.Ends.IntersectBy(groups, end => end.Group).ToDictionary(end => end.Group, end => end.Last.Index);
         var reached = ends.Keys.ToDictionary(id => id, id => BaseOf(id).Index);
         var starts = await new LogStarts(History, stop).FindAsync(ends.Keys.Select(RangeOf)).ConfigureAwait(false);
         var ahead = new Queue<Task<(SegmentHeader, SegmentBody)>>();
@@ -109,7 +141,7 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
                 if (entries.Count > to - after)
                     entries = [.. entries.Where(one => one.Index.Value > after && one.Index.Value <= to)];
                 reached[run.Group] = to;
-                yield return (new GroupId(run.Group), entries);
+                yield return new(new GroupId(run.Group), entries);
             }
         }
 
@@ -126,6 +158,8 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
 
     private ArchivedBase BaseOf(string group) => SetOf(group).Bases.First(one => one.Group == group);
 
+    private bool Inherits(string group) => BaseOf(group).Inherited is not null;
+
     private (ArchivedBase Base, long First, long Last) RangeOf(string group) =>
         (BaseOf(group), SetOf(group).Generation, _earlier.GetValueOrDefault(group, Header).Number);
 
@@ -140,4 +174,11 @@ internal sealed record RestorePlan(StoredHistory History, SegmentHeader Header, 
             throw await HistoryContents.DamageAsync(History, Generations, number, stop).ConfigureAwait(false);
         }
     }
+}
+
+/// <summary>Entries of a group that follow each other.</summary>
+internal sealed record ArchivedRun(GroupId Group, IReadOnlyList<LogEntry> Entries)
+{
+    /// <summary>In place of entries: the point that the log has reached was restored, and went on after this entry.</summary>
+    public (GroupEnd End, LogPoint Start)? Restore { get; init; }
 }

@@ -27,9 +27,32 @@ internal sealed class RestoredLog(RaftSettings settings, LogPoint start, INodeKe
         return new EntriesAppended(entries) { Committed = _written.Index };
     }
 
+    /// <summary>The log has reached a point that was restored before, and goes on as that of the restored service.</summary>
+    /// <inheritdoc cref="RequireEnd" path="/exception"/>
+    public RestoreContinued Continue(GroupEnd end, LogPoint next)
+    {
+        RequireEnd(end);
+
+        // That service has chained its entries to the ones that its restore wrote, as this one does.
+        _archived = _written = _written with { Index = next.Index, Term = next.Term };
+        return new RestoreContinued(next.Index, next.Term);
+    }
+
     /// <summary>Returns the events that complete the journal.</summary>
+    /// <inheritdoc cref="RequireEnd" path="/exception"/>
+    public RaftEvent[] End(GroupEnd end, ClusterRecovery cluster, RestoreOrigin? origin = null)
+    {
+        RequireEnd(end);
+        var head = new Head(Claim.Appended, cluster.Cluster, settings.Group, settings.NodeId, _written.Term, _written);
+        return
+        [
+            new EntriesAppended([]) { Committed = _written.Index, Head = settings.Keys?.Sign(head) },
+            new RestoreCompleted(cluster.IndexFloor, cluster.TermFloor) { Origin = origin },
+        ];
+    }
+
     /// <exception cref="InvalidDataException">The entries are not those of the point, or not signed by the leader.</exception>
-    public RaftEvent[] End(GroupEnd end, ClusterRecovery cluster)
+    private void RequireEnd(GroupEnd end)
     {
         var receipt = RaftCodec.FromProto(end.Receipt);
         var problem = verifier is null ? null
@@ -42,12 +65,6 @@ internal sealed class RestoredLog(RaftSettings settings, LogPoint start, INodeKe
             throw new InvalidDataException(
                 $"The archived log of group {settings.Group} does not end in the entry {end.Last.Index} that the point names. "
                 + "Choose an earlier point with --at.");
-        var head = new Head(Claim.Appended, cluster.Cluster, settings.Group, settings.NodeId, _written.Term, _written);
-        return
-        [
-            new EntriesAppended([]) { Committed = _written.Index, Head = settings.Keys?.Sign(head) },
-            new RestoreCompleted(cluster.IndexFloor, cluster.TermFloor),
-        ];
     }
 
     private static bool NamesMembers(LogEntry entry) => entry.Kind is EntryKind.Configuration or EntryKind.Readmission;

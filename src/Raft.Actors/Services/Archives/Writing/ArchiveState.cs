@@ -17,6 +17,9 @@ internal sealed class ArchiveState
     /// <summary>The newest cut that is known to be restorable.</summary>
     public ServiceCut? Restorable { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>A date at which the service still had the state of the newest point, by the news of a former leader.</summary>
+    public DateTimeOffset? UnchangedAt { get; set; }
+
     /// <summary>What the last look at the stored objects has found.</summary>
     public ArchiveAudit? Audit { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -39,4 +42,8 @@ internal sealed class ArchiveState
 /// <param name="Lost">An object that its newest points need, and that is missing or has changed; null for none.</param>
 /// <param name="Rival">The newest history, if that is a later one; otherwise null.</param>
 /// <param name="Newest">The number of the newest segment, whoever has written it.</param>
-internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, HistoryMark? Rival, long Newest);
+internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, HistoryMark? Rival, long Newest)
+{
+    /// <summary>The histories with backups that this one has not replaced, so that a restore must choose.</summary>
+    public IReadOnlyList<int> Others { get; init; } = [];
+}

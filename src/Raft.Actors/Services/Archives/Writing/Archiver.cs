@@ -31,7 +31,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     {
         while (true)
         {
-            if (await LeadsAsync(stop).ConfigureAwait(false)) await ArchiveAsync(stop).ConfigureAwait(false);
+            if (await LeaderAsync(stop).ConfigureAwait(false) is { } own) await ArchiveAsync(own, stop).ConfigureAwait(false);
             await service.PauseAsync(Tick, stop).ConfigureAwait(false);
         }
     }
@@ -40,7 +40,8 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     /// Waits until what is committed now can be restored, but no longer than a time. A follower waits too, because the leader
     /// needs a majority for that point, and tells it of each.
     /// </summary>
-    public async Task FlushAsync(TimeSpan limit, CancellationToken stop)
+    /// <returns>False if it has warned that the archive may lack writes.</returns>
+    public async Task<bool> FlushAsync(TimeSpan limit, CancellationToken stop)
     {
         for (var began = service.Now; ; await service.PauseAsync(Tick / 5, stop).ConfigureAwait(false))
         {
@@ -52,30 +53,33 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             if (own?.Cluster.IsDrill() != false || age <= waited)
             {
                 if (state is not null) Report(state, problems: [], stop);
-                return;
+                return true;
             }
 
             // A follower of an archiver that is stuck or gone would only delay its stop.
             if (waited < limit && (state is not null || age < AlarmAfter + waited)) continue;
             var writes = age is { } time ? $"the writes of the last {(int)time.TotalSeconds} s" : "any write";
             service.Log.Warning("{Node} stops, and {Address} may lack {Writes}.", service.Self, bucket.Address, writes);
-            return;
+            return false;
         }
     }
 
     /// <summary>CancelAsync would continue in the thread pool, which a simulation must stay out of.</summary>
     private static void Cancel(CancellationTokenSource source) => source.Cancel();
 
-    private async Task<bool> LeadsAsync(CancellationToken stop) =>
+    /// <returns>Null unless this process leads.</returns>
+    private async Task<CommitPosition?> LeaderAsync(CancellationToken stop) =>
         await service.First.TryAskAsync<CommitPosition>(service.Self, new GetCommitPosition(), stop).ConfigureAwait(false)
-            is { Last: not null } own && !own.Cluster.IsDrill();
+            is { Last: not null } own && !own.Cluster.IsDrill()
+            ? own
+            : null;
 
-    private async Task ArchiveAsync(CancellationToken stop)
+    private async Task ArchiveAsync(CommitPosition own, CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var state = _state = new ArchiveState();
+        var state = _state = new ArchiveState { UnchangedAt = service.UtcNow - own.RestorableAge };
         var cuts = new CutTaker(service, state.Tags, group => state.End?.LastOf(group) ?? LogIndex.Zero);
-        var upkeep = new ArchiveUpkeep(service, state);
+        var upkeep = new ArchiveUpkeep(service, bucket, state);
         BaseUploader[] bases = [new(service, state, header => header.Current), new(service, state, header => header.Next)];
         (Func<CancellationToken, Task> Step, TimeSpan Pause)[] parts =
         [
@@ -89,7 +93,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             _ = RepeatAsync(step, pause, why => Note(problems, at, why), term.Token);
 
         // If a base ended with the leadership, a large one might never be finished.
-        for (var (busyAt, leads) = (service.Now, true); ; leads = await LeadsAsync(stop).ConfigureAwait(false))
+        for (var (busyAt, leads) = (service.Now, true); ; leads = await LeaderAsync(stop).ConfigureAwait(false) is not null)
         {
             if (leads) Report(state, problems, stop);
             if (leads || state.IsHurried || Array.Exists(bases, one => one.IsBusy)) busyAt = service.Now;
@@ -156,7 +160,13 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
         DateTimeOffset? oldest = age is not null && generations is [var first, ..]
             ? DateTimeOffset.FromUnixTimeMilliseconds(first.From)
             : null;
-        var news = new GetCommitPosition { Status = new BackupStatus(bucket.Address, age ?? TimeSpan.Zero, oldest, problem) };
+        var status = new BackupStatus(bucket.Address, age ?? TimeSpan.Zero, oldest, problem) { Warning = WarningOf(state.Audit) };
+        var news = new GetCommitPosition { Status = status, History = state.End?.History.Name };
         _ = service.First.PollAsync(news, _ => true, stop);
     }
+
+    private string? WarningOf(ArchiveAudit? audit) => audit is not { Others: [_, ..] others } ? null
+        : $"{bucket.Address} also has history {string.Join(" and ", others)} of another service, so a restore needs --history "
+            + $"{audit.Of.History.Number}, and none happens at the start. Give that service another address, and delete "
+            + "its history.";
 }

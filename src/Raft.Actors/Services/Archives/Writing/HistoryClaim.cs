@@ -19,9 +19,6 @@ internal sealed record ArchiveEnd(StoredHistory History, SegmentHeader Header)
 /// </summary>
 internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQueue cuts, ArchiveTags tags, bool isOfNodeProgram)
 {
-    /// <summary>A service whose log is older than this would have backups, unless they were just turned on.</summary>
-    private static readonly TimeSpan FirstStart = TimeSpan.FromMinutes(1);
-
     /// <summary>The number of the history that it has opened last.</summary>
     private int _tested;
 
@@ -39,7 +36,11 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
                 : (new SegmentHeader(), 0);
             if (!IsOf(cut, header.Groups.Append(history.Mark.FirstGroup))) continue;
             (isSuccessor, own) = (isSuccessor || left == 0, own ?? history);
-            if (history.WhyUnreadable is not null) break;
+            if (history == own && history.WhyUnreadable is not null && history.Mark.KeyId.Length > 0 && bucket.KeyId.Length > 0)
+                throw new IOException(
+                    $"History {history.Number} at {bucket.Address} has another key than this node. Give it that key; or to "
+                    + "change the key, name the former one as the old key.");
+            if (history.Mark.KeyId != bucket.KeyId) break;
 
             // A history without a segment may be one that a copy has just claimed.
             if (last == 0 && !Knows(history.Mark.Writers))
@@ -63,7 +64,27 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
                 + "disks was started, or all nodes have restarted after a gap. Give a copy another address.",
                 left, bucket.Address);
         var others = all.Where(one => own is not null && one != own && !own.Succeeds(one)).Select(one => one.Number);
-        return await ClaimAsync(all, cut, new() { IsSuccessor = isSuccessor, Others = { others } }, stop).ConfigureAwait(false);
+        var mark = new HistoryMark { IsSuccessor = isSuccessor, Others = { others } };
+        if (isSuccessor) await AddPastAsync(mark, all, own, stop).ConfigureAwait(false);
+        return await ClaimAsync(all, cut, mark, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Names the point from which the service was restored, and the histories that are known to be its past.</summary>
+    private async Task AddPastAsync(HistoryMark mark, List<StoredHistory> all, StoredHistory? own, CancellationToken stop)
+    {
+        var origin = service.Process.Restored.GetValueOrDefault(service.First.Id)?.Origin;
+        var parent = own is null ? all.Find(one => one.Name == origin?.History) : null;
+        if (parent?.Mark.KeyId == bucket.KeyId) mark.Parent = RaftCodec.ToProto(origin);
+        if ((own ?? parent) is not { } last) return;
+
+        // An earlier restore of the same past may have been given up.
+        IEnumerable<HistoryName?> LineOf(StoredHistory one) =>
+            one.Mark.Replaces.Select(former => RaftCodec.FromProto(former.Name)).Append(one.Name);
+        foreach (var one in all.Where(one => !mark.Others.Contains(one.Number) && LineOf(one).Intersect(LineOf(last)).Any()))
+        {
+            var segment = await one.LastSegmentAsync(stop).ConfigureAwait(false);
+            mark.Replaces.Add(new FormerHistory { Name = RaftCodec.ToProto(one.Name), LastSegment = segment });
+        }
     }
 
     private async Task<ArchiveEnd?> ClaimAsync(List<StoredHistory> all, ServiceCut cut, HistoryMark mark, CancellationToken stop)
@@ -81,15 +102,11 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         var claimed = new StoredHistory(bucket, mark);
         while (await claimed.SegmentsAsync(stop).AnyAsync(stop).ConfigureAwait(false)) mark.Number++;
         var isTaken = (await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false)).Count > all.Count;
-        if (isTaken || !await CreateAsync(mark, stop).ConfigureAwait(false)) return null;
+        if (isTaken || !await claimed.TryMarkAsync(stop).ConfigureAwait(false)) return null;
         service.Log.Info("The backups of this service are history {History} at {Address}.", mark.Number, bucket.Address);
         if (mark.Number > 1 && (!mark.IsSuccessor || all.Count == 0))
             service.Log.Warning("{Address} has backups of another service, or has lost those of this one.", bucket.Address);
-        else if (all.Count == 0 && cut.Groups.Any(group => group.Last.Time > FirstStart))
-            service.Log.Warning(
-                "{Address} is empty, but this service has run before. If it had backups, check the address or the mount.",
-                bucket.Address);
-        await TestAsync(mark, stop).ConfigureAwait(false);
+        await TestAsync(claimed, stop).ConfigureAwait(false);
         return new ArchiveEnd(claimed, new SegmentHeader());
     }
 
@@ -140,25 +157,22 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
             foreach (var one in ahead.ToArray()) set.Bases.Remove(one);
         }
 
-        await TestAsync(history.Mark, stop).ConfigureAwait(false);
+        await TestAsync(history, stop).ConfigureAwait(false);
         if (header.Number < last) (header.Number, header.Current, header.Next) = (last, null, null);
         return new ArchiveEnd(history, header);
     }
 
     /// <summary>Some servers that speak the protocol of S3 ignore the condition of a write.</summary>
-    private async Task TestAsync(HistoryMark mark, CancellationToken stop)
+    private async Task TestAsync(StoredHistory history, CancellationToken stop)
     {
-        if (_tested == mark.Number) return;
-        if (await CreateAsync(mark, stop).ConfigureAwait(false))
+        if (_tested == history.Number) return;
+        if (await history.TryMarkAsync(stop).ConfigureAwait(false))
             throw new IOException(
                 $"{bucket.Address} replaces an object that it should only create, so two leaders could damage the backups. Use "
                 + "storage with conditional writes.");
-        var name = ObjectNames.Mark(mark.Number);
+        var name = ObjectNames.Mark(history.Number);
         await bucket.Plain.ReadAsync(name, stored => ArchiveFrames.ReadAsync(stored, HistoryMark.Parser), stop)
             .ConfigureAwait(false);
-        _tested = mark.Number;
+        _tested = history.Number;
     }
-
-    private Task<bool> CreateAsync(HistoryMark mark, CancellationToken stop) =>
-        bucket.Plain.CreateAsync(ObjectNames.Mark(mark.Number), [ArchiveFrames.Of(mark)], stop);
 }

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Archives.Writing;
@@ -12,6 +13,8 @@ internal interface IArchivedService
     /// The group whose leader archives. It is the system group if there is one, and each process has a node of it.
     /// </summary>
     IArchivedGroup First { get; }
+
+    NodeArchiving Process { get; }
 
     /// <summary>A monotonic clock.</summary>
     TimeSpan Now { get; }

@@ -1,5 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Archives.Layout;
+using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
 
 namespace Raft.Actors.Archives.Writing;
 
@@ -11,6 +13,9 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
 {
     /// <summary>Stores charge for each request, so a segment collects about three cuts.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>The points of an idle service show that its backups still run.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromHours(1);
 
     private readonly HistoryClaim _claim = new(service, bucket, state.Cuts, state.Tags, options.IsOfNodeProgram);
     private SegmentDraft? _draft;
@@ -30,6 +35,8 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         var newest = cuts[^1];
         _seen = newest.Began;
         Draft.Cuts.Clear();
+        if (Draft.IsBlank && state.End!.History.Mark.Parent is { } parent)
+            Draft.BeginAtParent(newest, group => StartOf(group, RaftCodec.FromProto(parent)));
         if (WhyBroken(newest) is { } why) BeginAfterGap(newest, why);
         Draft.TakeGroupsOf(newest);
         Draft.LeaveOut(service.LeftOut);
@@ -40,7 +47,10 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         }
 
         Draft.Renew(olderThan: service.UtcNow - options.Every);
-        if (Draft.IsAwaited || SeemsReplaced(newest) || (Draft.HasChanges && (state.IsHurried || _seen - _savedAt >= Linger)))
+        var isDue = Draft.HasChanges
+            ? state.IsHurried || _seen - _savedAt >= Linger
+            : Draft.IsIdleFor(state.IsHurried ? SegmentDraft.MaxUnknown : IdleInterval);
+        if (isDue || Draft.IsAwaited || SeemsReplaced(newest))
             await SaveAsync(stop).ConfigureAwait(false);
         else if (Draft is { Header: { IsBehind: false, Current: not null }, Cuts: [.., var unchanged] })
             state.Cuts.RemoveBefore(state.Restorable = unchanged);
@@ -67,12 +77,22 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
             (state.Restorable, state.Failing, state.Audit, _loss) = (null, 0, null, null);
             state.Bases.Clear();
             if (state.End is not null)
+            {
+                state.UnchangedAt = null;
                 service.Log.Warning("Backups have moved to history {History} at {Address}.", end.History.Number, bucket.Address);
+            }
         }
 
         (state.End, _draft, _seen) = (end, new SegmentDraft(header), TimeSpan.MinValue);
         return true;
     }
+
+    /// <returns>Null unless this process has restored the group from that point.</returns>
+    private LogPoint? StartOf(GroupCut group, RestoreOrigin? parent) =>
+        service.Process.Restored.GetValueOrDefault(group.Group.Id) is { } restored
+        && (restored.Origin, restored.Cluster) == (parent, group.Leader.Cluster)
+            ? restored.Start
+            : null;
 
     private string? WhyBroken(ServiceCut cut)
     {
@@ -145,16 +165,20 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     private async Task<bool> SaveAsync(CancellationToken stop)
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
-        var (restorable, header) = (draft.Seal(), draft.Header);
+        var (restorable, header) = (draft.Seal(unchangedAt: state.Restorable?.Date ?? state.UnchangedAt), draft.Header);
         await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Mark.Equals(history.Mark)
             && intact.Generation == header.Current?.Generation)
-            draft.Expire(options.Keep, service.UtcNow);
+            draft.Expire(options.Keep, service.UtcNow, hasParent: history.Mark.Parent is not null);
         if (!await history.IsThereAsync(stop).ConfigureAwait(false)) return false;
         if (!await history.TryAppendAsync(header, draft.Body, stop).ConfigureAwait(false)) return false;
 
         if (header.Current is not null && header.Generations[^1].FirstSegment == header.Number)
-            service.Log.Info("New bases at {Address} were read back, and can be restored.", bucket.Address);
+            service.Log.Info(
+                header.Current.Inherits()
+                    ? "The backups at {Address} go on from the restored point, and can be restored."
+                    : "New bases at {Address} were read back, and can be restored.",
+                bucket.Address);
         (state.End, _draft, _savedAt) = (new ArchiveEnd(history, header), new SegmentDraft(header), _seen);
         if (restorable is not null) state.Cuts.RemoveBefore(state.Restorable = restorable);
         return true;

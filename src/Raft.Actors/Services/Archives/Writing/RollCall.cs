@@ -44,12 +44,16 @@ internal sealed class RollCall(IArchivedService service, Bucket bucket)
         {
             var (waited, names) = (service.Now - began, await ListAsync(stop).ConfigureAwait(false));
             if (!names.Contains(_own)) throw new IOException("Its call was deleted, and maybe an answer. Start it again.");
+
+            // Another caller deletes the bell when it has finished.
+            if (!names.Contains(ObjectNames.Bell))
+                await bucket.Plain.CreateAsync(ObjectNames.Bell, [], stop).ConfigureAwait(false);
             var start = AnswerOf(_own, hasData: true, node: "");
             var alive = names.Find(name => name.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
             NodeId[] silent = [.. others.Where(node => !names.Contains(AnswerOf(_own, hasData: false, node.Value)))];
             if (alive is null && waited < (silent.Length == 0 ? MinWait : MaxWait)) continue;
 
-            foreach (var name in names.Where(name => name.StartsWith(_own, StringComparison.Ordinal)))
+            foreach (var name in names.Where(name => name.StartsWith(_own, StringComparison.Ordinal)).Append(ObjectNames.Bell))
                 await bucket.DeleteAsync(name, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return alive is not null || silent.Length == 0 ? alive : throw new IOException(
                 $"{string.Join(" and ", silent)} did not answer, and may have data. Start all members with the same settings.");
@@ -64,14 +68,20 @@ internal sealed class RollCall(IArchivedService service, Bucket bucket)
     private async Task AnswerAsync(Func<Task<bool?>> hasData, CancellationToken stop)
     {
         if (await hasData().ConfigureAwait(false) is not { } has) return;
+        if (!await bucket.HasAsync(ObjectNames.Bell, stop).ConfigureAwait(false)) return;
         var names = await ListAsync(stop).ConfigureAwait(false);
         _seen = names.ToDictionary(name => name, name => _seen.GetValueOrDefault(name, service.Now));
-
-        // A caller that has crashed leaves its objects. A call goes before its answers, so one that was only paused notices.
-        var stale = names.FindAll(name => names.Count > MaxObjects || service.Now - _seen[name] > 2 * MaxWait);
-        foreach (var name in stale) await bucket.DeleteAsync(name, stop).ConfigureAwait(false);
-        var calls = names.Except(stale).Where(name => name.Length == _own.Length && name != _own);
+        var calls = names.Where(name => names.Count <= MaxObjects && name.Length == _own.Length && name != _own);
         foreach (var answer in calls.Select(call => AnswerOf(call, has, service.Self.Value)).Except(names))
             await bucket.Plain.CreateAsync(answer, [], stop).ConfigureAwait(false);
+
+        // A caller that has crashed leaves its objects. A call goes before its answers, so one that was only paused notices.
+        // The storage may keep them, and is then asked again much later.
+        var stale = names.FindAll(name => names.Count > MaxObjects || service.Now - _seen[name] > 2 * MaxWait);
+        foreach (var name in stale.Where(name => name != ObjectNames.Bell || stale.Count == names.Count))
+        {
+            _seen.Remove(name);
+            await bucket.DeleteAsync(name, stop).ConfigureAwait(false);
+        }
     }
 }

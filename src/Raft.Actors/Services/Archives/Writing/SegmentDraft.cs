@@ -9,6 +9,9 @@ namespace Raft.Actors.Archives.Writing;
 /// </summary>
 internal sealed class SegmentDraft
 {
+    /// <summary>A longer time without a cut before a change is a hole. An election takes less.</summary>
+    public static readonly TimeSpan MaxUnknown = TimeSpan.FromSeconds(10);
+
     /// <summary>A segment is uploaded at this size at the latest.</summary>
     private const int MaxBytes = 4 << 20;
 
@@ -27,6 +30,9 @@ internal sealed class SegmentDraft
     /// <summary>So many empty entries wait at most, because a restart needs the last archived entry in the log.</summary>
     private const int MaxIdleEntries = 500;
 
+    /// <summary>Each header repeats the holes, so beyond so many in a generation the two oldest become one.</summary>
+    private const int MaxHoles = 32;
+
     private Dictionary<string, ArchivedGroup> _groups;
     private int _bytes;
 
@@ -44,6 +50,9 @@ internal sealed class SegmentDraft
 
     /// <summary>The cuts whose entries are all in this segment or in earlier ones.</summary>
     public List<ServiceCut> Cuts { get; } = [];
+
+    /// <summary>Whether it is the first of its history, and has no groups yet.</summary>
+    public bool IsBlank => Header is { Number: 1, Groups: [] };
 
     public bool IsFull => _bytes >= MaxBytes;
 
@@ -69,6 +78,24 @@ internal sealed class SegmentDraft
     private long NewestDate => Header.Generations.LastOrDefault(one => one.LastSegment > 0)?.To ?? 0;
 
     public bool IsFarAheadOf(ServiceCut cut) => NewestDate - cut.Date.ToUnixTimeMilliseconds() > MaxClockError;
+
+    /// <summary>Whether nothing has changed since the newest point, and the last cut is so much later.</summary>
+    public bool IsIdleFor(TimeSpan time) => Header is { IsBehind: false, Current: not null } && Cuts is [.., var last]
+        && last.Date.ToUnixTimeMilliseconds() - NewestDate >= time.TotalMilliseconds;
+
+    /// <summary>Begins a history whose points need no bases, because its groups were restored from its parent.</summary>
+    /// <param name="cut">Has the groups.</param>
+    /// <param name="startOf">Returns the entry that stands for the restored state; null for a group that needs a base.</param>
+    public void BeginAtParent(ServiceCut cut, Func<GroupCut, LogPoint?> startOf)
+    {
+        BeginAfterGap(cut);
+        foreach (var group in cut.Groups)
+        {
+            if (startOf(group) is not { } start) continue;
+            var last = this[group.Id].Last = RaftCodec.ToProto(start);
+            Header.Next.Bases.Add(new ArchivedBase { Group = group.Id, Index = last.Index, Inherited = last });
+        }
+    }
 
     /// <summary>Gives up the bases, because entries after them are missing. The next generation begins at a cut.</summary>
     public void BeginAfterGap(ServiceCut cut)
@@ -154,27 +181,30 @@ internal sealed class SegmentDraft
         }
     }
 
-    /// <summary>Asks for new bases if the service has changed, and the current ones are old or their log is long.</summary>
+    /// <summary>Asks for new bases if the current ones are inherited, or a change finds them old or their log long.</summary>
     public void Renew(DateTimeOffset olderThan)
     {
-        if (Header is not { Current: { } current, Next: null } || !HasChanges) return;
+        if (Header is not { Current: { } current, Next: null }) return;
         var isLong = Header.LogBytes > Math.Max(MaxLogBytes, current.Bases.Sum(one => one.Length));
-        if (isLong || Header.Generations[^1].From <= olderThan.ToUnixTimeMilliseconds()) BeginGeneration();
+        var isOld = Header.Generations[^1].From <= olderThan.ToUnixTimeMilliseconds();
+        if (current.Inherits() || (HasChanges && (isLong || isOld))) BeginGeneration();
     }
 
     /// <summary>Gives up the generations that no restore within a time needs, both by the date and by the log time.</summary>
-    public void Expire(TimeSpan keep, DateTimeOffset now)
+    public void Expire(TimeSpan keep, DateTimeOffset now, bool hasParent)
     {
         // A generation is older than those after it, whatever its date.
         bool IsOld(ArchiveGeneration one) =>
             one.From <= (now - keep).ToUnixTimeMilliseconds() && Header.Elapsed - one.Elapsed >= keep.TotalMilliseconds;
         while (Header.Generations.Count > MinGenerations && Header.Generations.Skip(1).Any(IsOld))
             Header.Generations.RemoveAt(0);
+        Header.GivesUpFormer |= Header.Generations.Any(IsOld) && !(hasParent && Header.Generations[0].Number == 1);
     }
 
     /// <summary>Makes points of the cuts that can be restored.</summary>
+    /// <param name="unchangedAt">A date at which the service still had the state of the newest point.</param>
     /// <returns>The last of them; null if there is none.</returns>
-    public ServiceCut? Seal()
+    public ServiceCut? Seal(DateTimeOffset? unchangedAt)
     {
         // All points of a segment have the same bases, so the next ones take over only if that loses no point.
         var news = Cuts.FindAll(cut => IsNew(cut) || cut == Cuts[^1]);
@@ -186,7 +216,16 @@ internal sealed class SegmentDraft
         }
 
         news.RemoveAll(cut => !Covers(Header.Current, cut));
-        news.ForEach(AddPoint);
+        var known = Cuts.Where(cut => !IsNew(cut)).Select(cut => (DateTimeOffset?)cut.Date).Append(unchangedAt).Max();
+        var hasChanged = Header.IsBehind;
+        foreach (var cut in news)
+        {
+            var (from, isChange) = (Math.Max(NewestDate, known?.ToUnixTimeMilliseconds() ?? 0), hasChanged && IsNew(cut));
+            var followsGap = Header.Generations[^1] is { FollowsGap: true, FirstSegment: 0 };
+            AddPoint(cut);
+            if (isChange && !followsGap && NewestDate - from > MaxUnknown.TotalMilliseconds) AddHole(from);
+        }
+
         return news.LastOrDefault();
     }
 
@@ -206,6 +245,15 @@ internal sealed class SegmentDraft
     {
         (group.Build, group.BuildFrom, IsAwaited) = (build, last.Index.Value, true);
         group.BaseFrom = Math.Max(group.BaseFrom, group.BuildFrom);
+    }
+
+    private void AddHole(long from)
+    {
+        var holes = Header.Generations[^1].Holes;
+        holes.Add(new Hole { From = from, To = NewestDate });
+        if (holes.Count <= MaxHoles) return;
+        holes[1].From = holes[0].From;
+        holes.RemoveAt(0);
     }
 
     private void AddPoint(ServiceCut cut)

@@ -6,6 +6,21 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts the histories and the warnings of backups before the earlier samples.</summary>
+    private static object[] WithHistories(IReadOnlyList<object> earlier)
+    {
+        var (status, history) = (earlier.OfType<NodeStatus>().First(), new HistoryName(2, Began: 5));
+        var backup = status.Backup! with { Warning = "It is shared." };
+        return
+        [
+            new RestoreContinued(new LogIndex(900), new Term(80)),
+            new RestoreCompleted(IndexFloor: 300, TermFloor: 7) { Origin = new(history, Segment: 4, Date: 9) },
+            earlier.OfType<GetCommitPosition>().First() with { History = history, Status = backup },
+            status with { Backup = backup },
+            .. earlier,
+        ];
+    }
+
     /// <summary>Puts failing work, a log of JSON, a lone restore and a release before the earlier samples.</summary>
     private static object[] WithRelease(IReadOnlyList<object> earlier) =>
     [

@@ -70,8 +70,8 @@ internal static partial class Samples
         Cluster = Cluster,
     };
 
-    public static IReadOnlyList<object> All { get; } = WithRelease(WithDispute(WithKeyLifetime(WithLending(WithStores(
-        WithVersions(WithMoves(WithClientMessages(WithRecoveryNumbers(
+    public static IReadOnlyList<object> All { get; } = WithHistories(WithRelease(WithDispute(WithKeyLifetime(WithLending(
+        WithStores(WithVersions(WithMoves(WithClientMessages(WithRecoveryNumbers(
     [
         new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true, IsAbandoned = true },
         new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
@@ -119,7 +119,7 @@ internal static partial class Samples
         new GetProcessReport(),
         new ProcessReported(Bytes("{}")),
         new RecoverSystemGroup(new ClusterId("c"), IndexFloor: 7, TermFloor: 8),
-    ])))))))));
+    ]))))))))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 

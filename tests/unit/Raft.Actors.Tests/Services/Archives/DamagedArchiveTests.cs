@@ -54,7 +54,7 @@ public sealed class DamagedArchiveTests
     public async Task A_restore_with_an_old_key_names_the_history_that_it_opens()
     {
         new FakeService(_storage, "a") { Options = { Key = "old" } }.Start().Kill();
-        new FakeService(_storage, "ab") { Options = { Key = "new" } }.Start();
+        new FakeService(_storage, "ab") { Options = { Key = "new", OldKey = "old" } }.Start();
 
         Assert.Contains("--history 1", await _storage.RefusalAsync("old"), StringComparison.Ordinal);
         Assert.Equal("a", await _storage.RestoreAsync(history: 1, key: "old"));

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Event;
 using Raft.Actors.Archives;
 using Raft.Actors.Archives.Writing;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
@@ -12,12 +13,21 @@ namespace Raft.Actors.Tests.Archives;
 internal sealed class FakeService(FakeStorage storage, string letters)
     : LoggingAdapterBase(SemanticLogMessageFormatter.Instance), IArchivedService, IArchivedGroup
 {
-    private static readonly ClusterId Cluster = new("shop");
-    private static readonly Term Term = new(1);
-
     private bool _isKilled;
 
     public string Letters { get; set; } = letters;
+
+    public ClusterId Cluster { get; init; } = new("shop");
+
+    /// <summary>The index of the entry that a restore has made of its first letters, less their number.</summary>
+    public long Offset { get; init; }
+
+    public NodeArchiving Process { get; } = new(storage.Address);
+
+    public BackupMemory Memory { get; init; } = new(folder: null);
+
+    /// <summary>The service whose news it gets, instead of leading; null if it leads.</summary>
+    public FakeService? Leader { get; init; }
 
     /// <summary>The number of entries that a snapshot has replaced.</summary>
     public int Dropped { get; set; }
@@ -53,8 +63,6 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public IEnumerable<NodeId> Nodes => [Self];
 
-    public TimeSpan LogTime { get; init; }
-
     public TimeSpan Now => storage.Now;
 
     public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch.AddYears(57) + Now + ClockError;
@@ -74,6 +82,10 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public override bool IsErrorEnabled => true;
 
+    private Archiver? Archiver { get; set; }
+
+    private Term Term => new(Offset == 0 ? 1 : Term.HistoryGap);
+
     public static string StateOf(IEnumerable<LogEntry> entries) => string.Concat(entries.Select(e => (char)e.Command.Span[0]));
 
     public FakeService Start()
@@ -84,7 +96,39 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         async Task RunAsync()
         {
             await PauseAsync(TimeSpan.Zero, default).ConfigureAwait(false);
-            await new Archiver(this, storage.BucketOf(Options.Key), Options).RunAsync(default).ConfigureAwait(false);
+            var bucket = storage.BucketOf(Options.Key, Options.OldKey);
+            Process.History = Leader?.Process.History;
+            _ = new ArchiveWatch(this, bucket, Options, Memory).RunAsync(default);
+            if (Leader is null) await (Archiver = new(this, bucket, Options)).RunAsync(default).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Restores a point, and returns the service that begins there.</summary>
+    public static async Task<FakeService> RestoreAsync(FakeStorage storage, DateTimeOffset? at = null)
+    {
+        var (letters, plan) = (await storage.RestoreAsync(at: at), await storage.FindAsync(at: at));
+        var offset = 1000 * storage.NextNumber();
+        var service = new FakeService(storage, letters)
+        {
+            Cluster = new($"shop-{offset}"),
+            Offset = offset,
+            Dropped = letters.Length,
+            Pace = TimeSpan.FromSeconds(5),
+        };
+        service.Process.Restored[service.Id] = new(plan.Origin!, service.Cluster, service.PointAt(letters.Length));
+        return service;
+    }
+
+    public void Stop()
+    {
+        _ = FlushAsync();
+        storage.Run();
+        Kill();
+
+        async Task FlushAsync()
+        {
+            await PauseAsync(TimeSpan.Zero, default).ConfigureAwait(false);
+            await Archiver!.FlushAsync(TimeSpan.FromSeconds(4), default).ConfigureAwait(false);
         }
     }
 
@@ -119,14 +163,14 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Warnings += message;
 
-    private LogPoint PointAt(long index) => new(new LogIndex(index), Term, LogTime + (index * Pace));
+    private LogPoint PointAt(long index) => new(new LogIndex(Offset + index), Term, index * Pace);
 
     private object Answer(object message)
     {
         switch (message)
         {
             case GetCommitPosition get:
-                Status = get.Status ?? Status;
+                (Status, Process.History) = (get.Status ?? Status, get.History ?? Process.History);
                 return new CommitPosition(Self, Cluster, Term, PointAt(Letters.Length))
                 {
                     IsArchived = true,
@@ -134,9 +178,10 @@ internal sealed class FakeService(FakeStorage storage, string letters)
                     Voters = [new Incarnation(Self, Journal: 7)],
                     Tags = Tags.Add(get.Tags),
                 };
-            case ReadCommitted { After.Value: var after, To.Value: var to }:
+            case ReadCommitted read:
+                var (after, to) = (read.After.Value - Offset, read.To.Value - Offset);
                 var entries = Letters[(int)after..(int)to].Select(
-                    (letter, i) => new LogEntry(new LogIndex(after + i + 1), Term, EntryKind.Command, new[] { (byte)letter })
+                    (letter, i) => new LogEntry(read.After + (i + 1), Term, EntryKind.Command, new[] { (byte)letter })
                     {
                         Time = PointAt(after + i + 1).Time,
                     });

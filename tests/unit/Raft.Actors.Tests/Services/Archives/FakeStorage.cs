@@ -35,11 +35,17 @@ internal sealed class FakeStorage : IBackupStore
         }
     }
 
+    /// <summary>Whether it keeps what is deleted, as a container with a retention policy does.</summary>
+    public bool IsImmutable { get; set; }
+
+    /// <summary>The listings and uploads.</summary>
+    public int DearRequests { get; private set; }
+
     public TimeSpan Now { get; private set; }
 
     public int NextNumber() => ++_numbers;
 
-    public Bucket BucketOf(string? key = null) => new(this, key, PauseAsync);
+    public Bucket BucketOf(string? key = null, string? oldKey = null) => new(this, key, PauseAsync, oldKey);
 
     public string[] NamesIn(string folder) => [.. Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
 
@@ -65,10 +71,14 @@ internal sealed class FakeStorage : IBackupStore
         SynchronizationContext.SetSynchronizationContext(context);
     }
 
+    public async Task<RestorePlan> FindAsync(
+        int? history = null, DateTimeOffset? at = null, string? key = null, int? span = null) =>
+        await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default, span);
+
     /// <summary>Returns the state of the last group of a <see cref="FakeService"/>, and a line for each warning.</summary>
     public async Task<string> RestoreAsync(int? history = null, DateTimeOffset? at = null, string? key = null, int? span = null)
     {
-        var plan = await (await ArchiveContents.ReadAsync(BucketOf(key), default)).FindAsync(at, history, default, span);
+        var plan = await FindAsync(history, at, key, span);
         var (group, state) = ((await plan.ReadGroupsAsync(default))[^1].Journal.Group, default(string));
         while (state is null) state = await plan.TryReadBaseAsync(group, ReadAsync, default);
         await foreach (var (_, entries) in plan.ReadLogAsync(default).Where(run => run.Group == group))
@@ -88,6 +98,7 @@ internal sealed class FakeStorage : IBackupStore
 
     public async Task<bool> CreateAsync(string name, Stream content, long length, CancellationToken cancellationToken)
     {
+        DearRequests++;
         if (Refused is not null && name.StartsWith(Refused, StringComparison.Ordinal)) throw new IOException("It is full.");
         var bytes = new byte[length];
         await content.ReadExactlyAsync(bytes, cancellationToken);
@@ -101,10 +112,14 @@ internal sealed class FakeStorage : IBackupStore
                 : _opened.Add(name) && BreaksDownloads ? new BrokenStream(bytes)
                 : new MemoryStream(bytes));
 
-    public IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken) =>
-        Array.ConvertAll(NamesIn(folder), name => new BackupObject(name, Objects[name].Length)).ToAsyncEnumerable();
+    public IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken)
+    {
+        DearRequests++;
+        return Array.ConvertAll(NamesIn(folder), name => new BackupObject(name, Objects[name].Length)).ToAsyncEnumerable();
+    }
 
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Objects.Remove(name));
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(!IsImmutable && Objects.Remove(name));
 
     private sealed class BrokenStream(byte[] bytes) : MemoryStream(bytes, 0, bytes.Length / 2)
     {

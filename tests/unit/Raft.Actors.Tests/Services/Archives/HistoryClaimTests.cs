@@ -152,7 +152,7 @@ public sealed class HistoryClaimTests
     public async Task A_folder_that_was_away_keeps_its_backups_and_is_continued(bool restartsMeanwhile)
     {
         var service = Start("ab");
-        var (mounted, before) = (_storage.Objects.ToArray(), service.UtcNow);
+        var (mounted, before) = (_storage.Objects.ToArray(), (await _storage.FindAsync()).Date);
         if (restartsMeanwhile) service.Kill();
         _storage.Objects.Clear();
         service = (restartsMeanwhile ? Start("ab") : service).Write("c").Write("d");
@@ -164,16 +164,6 @@ public sealed class HistoryClaimTests
 
         Assert.Equal(("ab", "abcde"), (await _storage.RestoreAsync(at: before), await _storage.RestoreAsync()));
         Assert.Contains("moved to history 1", service.Warnings, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(0, false)]
-    [InlineData(2, true)]
-    public void An_empty_address_gets_a_warning_unless_the_service_is_new(int minutes, bool warns)
-    {
-        var service = new FakeService(_storage, "ab") { LogTime = TimeSpan.FromMinutes(minutes) }.Start();
-
-        Assert.Equal(warns, service.Warnings.Contains("check the address or the mount", StringComparison.Ordinal));
     }
 
     [Fact]

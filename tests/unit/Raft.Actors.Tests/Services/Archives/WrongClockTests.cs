@@ -47,7 +47,13 @@ public sealed class WrongClockTests
     [Fact]
     public void Backups_are_not_kept_for_less_than_the_time_between_two_bases() =>
         Assert.Throws<RaftConfigurationException>(
-            () => new RaftBackupOptions { Store = _storage, Keep = BackupText.Duration("3M") }.OpenStore());
+            () => new RaftBackupOptions { Store = _storage, Keep = BackupText.Duration("3min") }.OpenStore());
+
+    [Theory]
+    [InlineData("3m")]
+    [InlineData("3 M")]
+    public void A_duration_that_could_mean_months_is_refused(string text) =>
+        Assert.Throws<FormatException>(() => BackupText.Duration(text));
 
     private void Write(int count)
     {

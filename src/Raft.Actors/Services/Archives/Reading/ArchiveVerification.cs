@@ -1,0 +1,34 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Archives.Reading;
+
+/// <summary>Reads the objects of a history as restores would, and compares them with their hashes. It writes nothing.</summary>
+internal static class ArchiveVerification
+{
+    /// <summary>Reads what the last point of each generation needs, the newest first.</summary>
+    /// <exception cref="InvalidDataException">An object is missing or damaged.</exception>
+    public static async Task RunAsync(HistoryContents contents, RestorePlan newest, CancellationToken stop)
+    {
+        if (contents.Problem is { } problem) throw new InvalidDataException(problem);
+        foreach (var generation in newest.Generations.Reverse())
+        {
+            try
+            {
+                var plan = await contents.FindInAsync(generation, generation.To, stop).ConfigureAwait(false);
+                foreach (var end in plan.Point.Ends)
+                    await plan.ReadBaseAsync(GroupId.Parse(end.Group), ReadAsync, stop).ConfigureAwait(false);
+                await plan.ReadLogAsync(stop).LongCountAsync(stop).ConfigureAwait(false);
+            }
+            catch (InvalidDataException)
+            {
+                // The service may have pruned it meanwhile.
+                var (header, _) = await newest.History.ReadEndAsync(stop).ConfigureAwait(false);
+                if (!(header.Generations.FirstOrDefault()?.Number > generation.Number)) throw;
+            }
+        }
+
+        Task<(SnapshotBytes, Digest)> ReadAsync(SnapshotBytes header, Stream content) =>
+            RaftBackup.ReadBytesAsync(content, header, _ => Task.CompletedTask, stop);
+    }
+}

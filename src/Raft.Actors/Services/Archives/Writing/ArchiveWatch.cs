@@ -1,0 +1,78 @@
+using Akka.Event;
+using Raft.Actors.Archives.Layout;
+using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
+
+namespace Raft.Actors.Archives.Writing;
+
+/// <summary>
+/// Runs in each process, and warns if that could not continue the history that the leader writes, or if the address has lost the
+/// history that it remembers. Otherwise the first would show only at a failover, and the second at a restore.
+/// </summary>
+internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, RaftBackupOptions options, BackupMemory memory)
+{
+    private const int MaxReasonLength = 500;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Stores charge more for a write than for a read.</summary>
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMinutes(15);
+
+    private TimeSpan _writeDue = TimeSpan.MinValue;
+
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (string? before = null; ; await service.PauseAsync(Interval, stop).ConfigureAwait(false))
+        {
+            // It takes two looks, because a request may fail once, and the news of a new history takes a moment.
+            var found = await TryLookAsync(stop).ConfigureAwait(false);
+            (var warning, before) = (before is null ? null : found, found);
+            if (warning is not null && service.Process.Warning is null) service.Log.Warning("{Warning}", warning);
+            service.Process.Warning = warning;
+        }
+    }
+
+    private async Task<string?> TryLookAsync(CancellationToken stop)
+    {
+        try
+        {
+            return service.Process.History is { } name ? await LookAsync(name, stop).ConfigureAwait(false) : null;
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            // A store may throw anything.
+            return Unfit(e.Message[..Math.Min(e.Message.Length, MaxReasonLength)]);
+        }
+    }
+
+    private async Task<string?> LookAsync(HistoryName name, CancellationToken stop)
+    {
+        if (await StoredHistory.FindAsync(bucket, name, stop).ConfigureAwait(false) is not { } history)
+            return Unfit($"{bucket.Address} lacks the leader's history {name.Number}. Give all nodes one address and mount.");
+        if (history.Mark.KeyId != bucket.KeyId)
+            return Unfit($"Its backup key is not that of the leader's history {name.Number}. Give all nodes the same one.");
+        if (service.Now >= _writeDue)
+        {
+            // The mark exists, so this changes nothing.
+            await history.TryMarkAsync(stop).ConfigureAwait(false);
+            _writeDue = service.Now + WriteInterval;
+        }
+
+        if (await FindLostAsync(history, stop).ConfigureAwait(false) is { } lost)
+            return $"{bucket.Address} has lost this service's earlier backups (history {lost.Number}), so new ones have begun. "
+                + "Check the mount. If the old ones are gone, this warning ends when they would have expired.";
+        memory.Keep(bucket.Address, name);
+        return null;
+    }
+
+    private async Task<HistoryName?> FindLostAsync(StoredHistory now, CancellationToken stop) =>
+        memory.Last is var (address, former) && address == bucket.Address && former != now.Name
+        && service.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(now.Mark.Began) < options.Keep
+        && now.Mark.Replaces.All(one => RaftCodec.FromProto(one.Name) != former)
+        && await StoredHistory.FindAsync(bucket, former, stop).ConfigureAwait(false) is null
+            ? former
+            : null;
+
+    private string Unfit(string why) => $"{service.Self} could not take over the backups. {why}";
+}

@@ -1,0 +1,78 @@
+using Raft.Actors.Archives.Layout;
+using Raft.Actors.Archives.Writing;
+using Xunit;
+
+namespace Raft.Actors.Tests.Archives;
+
+public sealed class ArchiveAlarmTests
+{
+    private readonly FakeStorage _storage = new();
+
+    [Fact]
+    public void A_follower_warns_while_it_cannot_write()
+    {
+        var leader = new FakeService(_storage, "a").Start();
+        _storage.Refused = "";
+
+        var follower = new FakeService(_storage, "a") { Leader = leader }.Start();
+
+        Assert.Equal("n1 could not take over the backups. It is full.", follower.Process.Warning);
+        _storage.Refused = null;
+        Assert.Null(follower.Write("").Process.Warning);
+    }
+
+    [Fact]
+    public void A_follower_warns_if_its_address_lacks_the_history_of_the_leader()
+    {
+        var leader = new FakeService(_storage, "a").Start();
+        var other = new FakeStorage();
+
+        var follower = new FakeService(other, "a") { Leader = leader }.Start();
+
+        Assert.Contains("lacks the leader's history 1", follower.Process.Warning, StringComparison.Ordinal);
+        Assert.Empty(other.Objects);
+    }
+
+    [Fact]
+    public void A_node_with_another_key_warns_as_a_follower_and_begins_no_history_as_the_leader()
+    {
+        var leader = new FakeService(_storage, "a") { Options = { Key = "right" } }.Start();
+
+        var follower = new FakeService(_storage, "a") { Leader = leader, Options = { Key = "wrong" } }.Start();
+        leader.Kill();
+        var successor = new FakeService(_storage, "ab") { Options = { Key = "wrong" } }.Start();
+
+        Assert.Contains("backup key is not that of", follower.Process.Warning, StringComparison.Ordinal);
+        Assert.Contains("has another key than this node", successor.Status!.Problem, StringComparison.Ordinal);
+        Assert.Single(_storage.NamesIn(ObjectNames.Marks));
+    }
+
+    [Fact]
+    public void A_node_remembers_its_backups_across_a_restart_and_warns_until_their_mount_is_back()
+    {
+        using var folder = new TempFolder();
+        new FakeService(_storage, "a") { Memory = new BackupMemory(folder.Path) }.Start().Kill();
+        var mounted = _storage.Objects.ToArray();
+        _storage.Objects.Clear();
+
+        var service = new FakeService(_storage, "a") { Memory = new BackupMemory(folder.Path) }.Start().Write("b");
+
+        Assert.Contains("Check the mount", service.Process.Warning, StringComparison.Ordinal);
+        _storage.Objects.Clear();
+        foreach (var (name, bytes) in mounted) _storage.Objects[name] = bytes;
+        Assert.Null(service.Write("c").Write("d").Process.Warning);
+    }
+
+    [Fact]
+    public async Task The_history_of_a_copy_is_an_alarm_until_it_is_deleted()
+    {
+        var service = new FakeService(_storage, "a").Start();
+
+        (await FakeService.RestoreAsync(_storage)).Start().Kill();
+
+        Assert.Contains("also has history 2", service.Status!.Warning, StringComparison.Ordinal);
+        foreach (var name in _storage.NamesIn("000002/").Append(ObjectNames.Mark(2))) _storage.Objects.Remove(name);
+        _storage.Run(seconds: 62);
+        Assert.Null(service.Status.Warning);
+    }
+}
