@@ -50,7 +50,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             var own = await service.First.TryAskAsync<CommitPosition>(service.Self, new GetCommitPosition(), stop)
                 .ConfigureAwait(false);
             var age = service.Now - state?.Restorable?.Began ?? own?.RestorableAge;
-            if (own?.Cluster.IsDrill() != false || age <= waited)
+            if (own?.Cluster.IsDrill() == true || age <= waited)
             {
                 if (state is not null) Report(state, problems: [], stop);
                 return true;
@@ -151,12 +151,8 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     {
         var (header, problem) = (state.End?.Header, Array.Find(problems, one => one is not null));
         var (generations, age) = (header?.Generations ?? [], service.Now - state.Restorable?.Began);
-        if (header is { Current: null } && generations is [.., var last])
-        {
+        if (header is { Current: null } && generations.Count > 0)
             problem ??= "The archive has a gap, and new bases are being uploaded.";
-            age ??= service.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(last.To);
-        }
-
         DateTimeOffset? oldest = age is not null && generations is [var first, ..]
             ? DateTimeOffset.FromUnixTimeMilliseconds(first.From)
             : null;

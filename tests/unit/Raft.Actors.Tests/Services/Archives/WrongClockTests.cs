@@ -45,6 +45,17 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public void A_leader_that_finds_a_gap_takes_no_age_from_a_date()
+    {
+        _service.Start().Kill();
+        _storage.Refused = "000001/bases/";
+
+        var behind = new FakeService(_storage, "ab") { ClockError = TimeSpan.FromHours(-7) }.Start();
+
+        Assert.Equal((null, TimeSpan.Zero), (behind.Status!.Oldest, behind.Status.Age));
+    }
+
+    [Fact]
     public void Backups_are_not_kept_for_less_than_the_time_between_two_bases() =>
         Assert.Throws<RaftConfigurationException>(
             () => new RaftBackupOptions { Store = _storage, Keep = BackupText.Duration("3min") }.OpenStore());
