@@ -42,7 +42,7 @@ internal sealed class BackupSettings(SectionReader read, string root)
         akka.WithRaftBackup(backup =>
         {
             (backup.To, backup.Key, backup.OldKey, backup.RestoreIfEmpty) = (_to, _key, _oldKey, _restoresIfEmpty);
-            (backup.Every, backup.Keep) = (_every ?? backup.Every, _keep ?? backup.Keep);
+            (backup.Every, backup.NamedKeep) = (_every ?? backup.Every, _keep);
         });
     }
 }

@@ -37,13 +37,15 @@ internal static class BackupEnvironment
         return backup =>
         {
             (backup.To, backup.Key, backup.RestoreIfEmpty, backup.IsOfNodeProgram) = (to, key, restores, true);
-            (backup.Every, backup.Keep, backup.OldKey) = (times.Every, times.Keep, variables[OldKey]);
+            (backup.Every, backup.NamedKeep, backup.OldKey) = (times.Every, keep, variables[OldKey]);
         };
     }
 
     private static string? AddressIn(Variables variables, string dataFolder)
     {
         if (variables[To] is not { } address || !BackupText.IsFolder(address)) return variables[To];
+        if (address.ToLowerInvariant() is "false" or "no" or "none" or "null" or "0" or "true" or "yes" or "on" or "1")
+            throw new BadVariableException($"{To} is '{address}'. Write off for no backups, or ./{address} for a folder.");
         var folder = Path.GetFullPath(variables.Path(To)!);
         return BackupText.WhyNotIn(folder, dataFolder) is { } why ? throw new BadVariableException($"{To} {why}") : folder;
     }

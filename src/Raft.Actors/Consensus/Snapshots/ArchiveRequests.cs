@@ -46,7 +46,7 @@ internal sealed class ArchiveRequests(
     {
         _entries?.RemoveTo(_archived = LogIndex.Max(_archived, get.Archived));
         _news = get.Status ?? _news;
-        if (get.History is { } history) node.Settings.Attached.Archiving?.History = history;
+        if (get.History is not null) node.Settings.Attached.Archiving?.News = get;
         if (get.Status is { Oldest: { } oldest, Age: var age }) _restorable = (node.Now - age, oldest);
         var position = new CommitPosition(node.Id, state.Cluster, state.Term, Last: null)
         {

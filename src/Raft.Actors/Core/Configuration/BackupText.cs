@@ -5,7 +5,7 @@ namespace Raft.Actors.Configuration;
 /// <summary>The rules that a service's settings and the variables of <c>raft node</c> share for automatic backups.</summary>
 internal static partial class BackupText
 {
-    public const string DurationRule = "a duration from 1s to 36500d, such as 30min, 12h or 90d; the unit m could mean months";
+    public const string DurationRule = "a duration from 1s to 36500d with the unit s, min, h or d, such as 30min or 90d";
 
     /// <summary>Reads a duration.</summary>
     /// <exception cref="FormatException">The text breaks <see cref="DurationRule"/>.</exception>
@@ -27,7 +27,7 @@ internal static partial class BackupText
             ? null
             : $"is inside the data folder {Path.GetFullPath(data)}, and would be lost with it. Name a folder on another disk.";
 
-    /// <summary>Beside another unit, as in 1h30m, the letter is clear.</summary>
+    /// <summary>Other backup tools take 3m for three months. Beside another unit, as in 1h30m, the letter is clear.</summary>
     [GeneratedRegex(@"\A[0-9.\s]+[mM]\s*\z")]
     private static partial Regex Months();
 }

@@ -26,8 +26,8 @@ internal sealed class NodeArchiving(string address, long maxBytes = 64 << 20) : 
     /// <summary>Where the logs begin that this process has restored from an archive.</summary>
     public ConcurrentDictionary<GroupId, RestoredStart> Restored { get; } = new();
 
-    /// <summary>The history that the service writes, by the last news of its archiver.</summary>
-    public HistoryName? History { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>The last news of the service's archiver that names its history.</summary>
+    public GetCommitPosition? News { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The <see cref="BackupStatus.Warning"/> about this process.</summary>
     public string? Warning { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

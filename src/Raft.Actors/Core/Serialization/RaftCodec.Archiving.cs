@@ -41,6 +41,7 @@ internal static partial class RaftCodec
         Archived = m.Archived.Value,
         Status = ToProto(m.Status),
         History = ToProto(m.History),
+        Keep = (long)m.Keep.TotalMilliseconds,
         Tags = { m.Tags },
     };
 
@@ -49,6 +50,7 @@ internal static partial class RaftCodec
         Archived = new LogIndex(p.Archived),
         Status = FromProto(p.Status),
         History = FromProto(p.History),
+        Keep = EntriesCodec.ToTime(Math.Clamp(p.Keep, 0, long.MaxValue >> 20)),
         Tags = p.Tags.ToArray(),
     };
 

@@ -25,14 +25,21 @@ public sealed class RaftBackupOptions
     /// <summary>The time after which a service that has changed gets a new base; a day by default.</summary>
     public TimeSpan Every { get; set; } = TimeSpan.FromDays(1);
 
-    /// <summary>How far back a restore reaches at least; 7 days by default.</summary>
-    public TimeSpan Keep { get; set; } = TimeSpan.FromDays(7);
+    /// <summary>How far back a restore reaches at least. Unless it is set, a longer one of the past holds, or 7 days.</summary>
+    public TimeSpan Keep { get => NamedKeep ?? TimeSpan.FromDays(7); set => NamedKeep = value; }
 
     /// <summary>Whether a service whose members all start without data restores the newest point.</summary>
     public bool RestoreIfEmpty { get; set; }
 
     /// <inheritdoc cref="Layout.HistoryMark.IsOfNodeProgram"/>
     internal bool IsOfNodeProgram { get; set; }
+
+    /// <summary>Null unless <see cref="Keep"/> was set.</summary>
+    internal TimeSpan? NamedKeep { get; set; }
+
+    /// <summary>A deployment that loses the setting must not prune months of backups.</summary>
+    internal TimeSpan KeepOf(Layout.SegmentHeader header) =>
+        NamedKeep ?? TimeSpan.FromMilliseconds(Math.Max(header.Keep, Keep.TotalMilliseconds));
 
     /// <exception cref="RaftConfigurationException">Another option needs backups.</exception>
     internal bool IsOff()

@@ -23,12 +23,8 @@ internal sealed class StaleDisk(ActorSystem system, NodeId self, Func<string, st
         List<StoredHistory> all, CancellationToken stop)
     {
         List<(int, SegmentHeader)> ends = [];
-        foreach (var history in all.Select(one => one.Mark.KeyId.Length == 0 ? new(one.Bucket.Plain, one.Mark) : one))
-        {
-            if (history.WhyUnreadable is null)
-                ends.Add((history.Number, (await history.ReadEndAsync(stop).ConfigureAwait(false)).Header));
-        }
-
+        foreach (var history in all.Select(one => one.Readable).OfType<StoredHistory>())
+            ends.Add((history.Number, (await history.ReadEndAsync(stop).ConfigureAwait(false)).Header));
         return ends;
     }
 

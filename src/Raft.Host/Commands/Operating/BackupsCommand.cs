@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Raft.Actors.Archives;
+using Raft.Actors.Configuration;
 using Raft.Actors.Formatting;
 using Raft.Host.Client;
 using Raft.Host.Commands.Shared;
@@ -25,7 +26,11 @@ internal static class BackupsCommand
             : null);
         var json = new Option<bool>("--json") { Description = "Print the histories as JSON." };
         var verify = new Option<bool>("--verify") { Description = "Instead of listing, check the hashes of all objects." };
-        var maxAge = DurationArgument.MaxAge("Instead of listing, fail if the newest point is older, such as 2h.");
+        var maxAge = new Option<string>("--max-age")
+        {
+            Description = "Instead of listing, fail if the newest point is older, such as 2h.",
+            HelpName = "DURATION",
+        }.Refusing(Checks.Parses(BackupText.Duration, "--max-age: "));
         var history = RestoreCommand.HistoryOption();
         var command = new Command(
             "backups",
@@ -45,7 +50,7 @@ internal static class BackupsCommand
                     ? await RaftArchive.VerifyAsync(options, only, stop)
                     : (await RaftArchive.FindAsync(options, at: null, only, stop)).Date;
                 var newest = await progress.GetAsync("Checking the backups", () => TryAsync("fail the check", FindAsync));
-                RequireAge(newest, parsed.GetValue(maxAge));
+                RequireAge(newest, parsed.GetValue(maxAge) is { } age ? BackupText.Duration(age) : null);
                 await console.Output.WriteLineAsync(parsed.GetValue(json)
                     ? JsonSerializer.Serialize(new { newest = BackupsText.Time(newest) }, NodeApi.Json)
                     : $"The backups pass the check. Their newest point is {BackupsText.Time(newest)}.");

@@ -23,14 +23,6 @@ internal static class DurationArgument
         CustomParser = result => Parse(result, TimeSpan.Zero, "0s"),
     };
 
-    /// <summary>Creates the option <c>--max-age</c>.</summary>
-    public static Option<TimeSpan?> MaxAge(string description) => new("--max-age")
-    {
-        Description = description,
-        HelpName = "DURATION",
-        CustomParser = result => Parse(result, TimeSpan.FromSeconds(1), "1s"),
-    };
-
     public static TimeSpan? ParseTimeToLive(ArgumentResult result) => Parse(result, LeaseClient.MinTimeToLive, "100ms");
 
     private static TimeSpan? Parse(ArgumentResult result, TimeSpan min, string minText)

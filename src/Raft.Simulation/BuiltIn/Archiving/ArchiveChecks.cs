@@ -85,7 +85,7 @@ internal sealed class ArchiveChecks
             ? history.Spans.Any(span => span.From <= point.Plan.Date && point.Plan.Date <= span.To)
             : newest.Generations.Any(one => one.Number == point.Plan.Header.Current.Generation);
         RequireRecent(seen.Points, IsListed);
-        foreach (var former in newest.GivesUpFormer ? stored.Mark.Replaces : [])
+        foreach (var former in stored.Mark.Replaces.Where(one => one.IsOwnPast && newest.GivesUpFormer))
         {
             if (!_kept.Holds(seen.Points.Exists(IsOld)))
                 _kept.Violated($"no point of history {stored.Number} is old", $"it gives up history {former.Name.Number}");

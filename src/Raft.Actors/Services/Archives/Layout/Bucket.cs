@@ -98,6 +98,7 @@ internal sealed class Bucket(
         using var call = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var deleted = store.DeleteAsync(name, call.Token);
         if (!await EndsAsync(deleted, Patience, stop).ConfigureAwait(false)) throw GiveUp(call, Patience);
+        if (deleted.Exception?.InnerException is IOException e) throw new IOException($"{name} can't be deleted. {e.Message}", e);
         await deleted.ConfigureAwait(false);
     }
 

@@ -5,6 +5,9 @@ namespace Raft.Actors.Archives.Layout;
 
 internal static class SegmentHeaders
 {
+    /// <summary>A longer time without a cut before a change is a <see cref="Hole"/>. An election takes less.</summary>
+    public static readonly TimeSpan MaxUnknown = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns the sets of bases whose log is being continued.</summary>
     public static IEnumerable<BaseSet> BaseSets(this SegmentHeader header) =>
         new[] { header.Current, header.Next }.OfType<BaseSet>();

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
 
 namespace Raft.Actors.Archives.Layout;
 
@@ -18,10 +19,19 @@ internal sealed class StoredHistory(Bucket bucket, HistoryMark mark)
     public string? WhyUnreadable => mark.FirstGroup is null ? $"The object {ObjectNames.Mark(Number)} is missing or damaged."
         : mark.KeyId == Bucket.KeyId ? null
         : mark.KeyId.Length == 0 ? $"History {Number} is not encrypted: leave the key out."
-        : $"History {Number} is encrypted, and needs {(Bucket.KeyId.Length == 0 ? "its" : "another")} key.";
+        : Bucket.KeyId.Length == 0 ? $"History {Number} is encrypted, and needs its key."
+        : $"History {Number} has another key. Give that as the key, or as the old key.";
+
+    /// <summary>Itself as a node reads it, which needs no key for plain objects; null if it can't be read.</summary>
+    public StoredHistory? Readable =>
+        (mark.KeyId.Length == 0 ? new StoredHistory(Bucket.Plain, mark) : this) is { WhyUnreadable: null } own ? own : null;
 
     /// <summary>Whether its service has taken the place of another history's.</summary>
     public bool Succeeds(StoredHistory other) => mark.IsSuccessor && other.Number < Number && !mark.Others.Contains(other.Number);
+
+    /// <summary>Returns the last segment that another history had when this one replaced it; null if it does not say.</summary>
+    public long? EndOf(HistoryName other) =>
+        mark.Replaces.FirstOrDefault(former => RaftCodec.FromProto(former.Name) == other)?.LastSegment;
 
     /// <summary>
     /// Whether the store still has this history. After a mount or an unmount it may have none, or another with the same number.

@@ -16,6 +16,9 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
 
     public HistoryContents this[StoredHistory history] => histories.First(one => one.History == history);
 
+    /// <summary>Whether the point on which a history builds can be restored.</summary>
+    public bool HasOriginOf(HistoryName name) => histories.Any(one => one.History.Name == name && one.HasOrigin);
+
     public static async Task<ArchiveContents> ReadAsync(Bucket bucket, CancellationToken stop)
     {
         List<HistoryContents> all = [];
@@ -30,7 +33,8 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
             catch (IOException e) when (history != stored[^1])
             {
                 // A former history may be in an offline tier.
-                all.Add(new HistoryContents(history) { Failure = e.Message });
+                var last = await history.LastSegmentAsync(stop).ConfigureAwait(false);
+                all.Add(new HistoryContents(history) { Failure = e.Message, LastSegment = last });
             }
         }
 
@@ -47,23 +51,35 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
     /// <param name="stop">Stops reading.</param>
     /// <param name="span">The number of a span of that history; null if only one can be meant.</param>
     /// <exception cref="InvalidDataException">There is no such point; the message says which there are.</exception>
-    public Task<RestorePlan> FindAsync(DateTimeOffset? at, int? history, CancellationToken stop, int? span = null)
+    public async Task<RestorePlan> FindAsync(DateTimeOffset? at, int? history, CancellationToken stop, int? span = null)
     {
         var date = at?.ToUnixTimeMilliseconds() ?? long.MaxValue;
         var named = histories.Where(one => !one.IsEmpty && (history ?? one.History.Number) == one.History.Number).ToList();
         if (named.Count == 0)
             throw new InvalidDataException($"{address} has no backups{(history is null ? "" : $" in history {history}")}.");
 
-        var begun = named.FindAll(one => one.History.Mark.Began <= date || one.From <= date);
-        bool IsReplaced(HistoryContents one) => one.Failure is null
-            && begun.Exists(other => other.History.Succeeds(one.History) && other.History.Mark.Began >= one.To);
-        var meant = begun.FindAll(one => !IsReplaced(one));
+        var chosen = named is [var only] ? only : Choose(named, date);
+        var plan = await chosen.FindAsync(date, span, stop).ConfigureAwait(false);
+        if (at is null && histories.FirstOrDefault(one => one.IsEmpty && chosen.IsReplacedBy(one.History)) is { } later)
+            plan.Warnings.Add($"The service went on in history {later.History.Number}, whose writes can't be restored.");
+        return plan;
+    }
+
+    /// <summary>The marks say which history has replaced which. A date only has to lie within one.</summary>
+    private HistoryContents Choose(List<HistoryContents> named, long date)
+    {
+        var begun = named.FindAll(one => one.HadBegun(date));
+        var meant = begun.FindAll(one => one.Surrounds(date) || !named.Exists(other => one.IsReplacedBy(other.History)));
         if (meant is [{ History.WhyUnreadable: { } why }] && begun.FindLast(one => one.History.WhyUnreadable is null) is { } old)
             throw new InvalidDataException(
                 $"{why} To restore the one that ends at {HistoryContents.TextOf(old.To)}, add --history {old.History.Number}.");
-        return meant.Count <= 1 ? meant.FirstOrDefault(named[0]).FindAsync(date, span, stop) : throw new InvalidDataException(
-            $"Several services have written to {address}. Choose one with raft restore --history: "
-            + string.Join("; ", meant.Select(Choice)) + ".");
+        if (meant is [var one]) return one;
+        if (begun is []) return named[0];
+        var choices = string.Join("; ", (meant is [] ? begun : meant).Select(Choice));
+        throw new InvalidDataException(meant is []
+            ? $"No history has {HistoryContents.TextOf(date)}. Choose a time that raft backups shows: history {choices}."
+            : $"Several services have written to {address}, or a clock was wrong. Choose a history with raft restore --history; "
+                + $"they began in this order: {choices}.");
 
         static string Choice(HistoryContents one) => (one.History.WhyUnreadable ?? one.Failure) is { } why
             ? $"{one.History.Number} can't be read ({why.TrimEnd('.')})"

@@ -30,7 +30,10 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
     public IEnumerable<NodeId> Voters => (_header.Groups.FirstOrDefault() ?? history.Mark.FirstGroup)?.Voters
         .Select(voter => RaftCodec.Incarnation(voter).Node) ?? [];
 
-    public long From => _header.Generations.FirstOrDefault()?.From ?? history.Mark.Began;
+    public bool HasOrigin => _origin is not null;
+
+    /// <summary>The number of its newest segment, whether that can be read or not.</summary>
+    public long LastSegment { get; set; }
 
     public long To => _header.Generations.LastOrDefault()?.To ?? history.Mark.Began;
 
@@ -46,6 +49,7 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
         if (history.WhyUnreadable is null) (contents._header, last) = await history.ReadEndAsync(stop).ConfigureAwait(false);
         var bases = await history.BasesAsync(stop).ConfigureAwait(false);
         var segments = await history.SegmentsAsync(stop).ToDictionaryAsync(cancellationToken: stop).ConfigureAwait(false);
+        contents.LastSegment = segments.Keys.DefaultIfEmpty().Max();
         contents._bytes = bases.Values.Sum() + segments.Values.Sum();
         foreach (var generation in contents._header.Generations)
             await contents.AddAsync(generation, segments, bases, stop).ConfigureAwait(false);
@@ -75,6 +79,18 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
                 ? "there is no point before it."
                 : $"the newest point before it is --at \"{TextOf(header.Generations[^1].To)}\"."));
     }
+
+    /// <summary>Whether it had begun at a date. Any of its generations may have the earliest one.</summary>
+    public bool HadBegun(long date) =>
+        _header.Generations.Count == 0 ? history.Mark.Began <= date : _header.Generations.Any(one => one.From <= date);
+
+    /// <summary>Whether a date lies between two of its points.</summary>
+    public bool Surrounds(long date) => HadBegun(date) && _header.Generations.Any(one => one.To >= date);
+
+    /// <summary>Whether another history has taken its place, and it has not gone on. A mark of 0.5 has only a date.</summary>
+    public bool IsReplacedBy(StoredHistory other) => other.Succeeds(history) && (other.EndOf(history.Name) is { } seen
+        ? LastSegment <= seen
+        : Failure is null && other.Mark.Began >= To);
 
     public BackupHistory Describe()
     {
@@ -107,6 +123,8 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
 
         // Holes that have become one may have points between them.
         var known = found is null ? (long?)null : Math.Max(found.To, plan?.Point.Date ?? 0);
+        if (date != long.MaxValue && date - known > SegmentHeaders.MaxUnknown.TotalMilliseconds)
+            plan?.Warnings.Add($"History {history.Number} ends at {TextOf(To)}, and lacks any later writes.");
         if (plan is not null && (date <= known || !endsEarly)) return plan;
         string[] nearest = [.. new[] { known, next?.From }.OfType<long>().Select(TextOf)];
         var advice = nearest.Length > 0 ? $"The nearest time for --at is {string.Join(" or ", nearest)}." : "";

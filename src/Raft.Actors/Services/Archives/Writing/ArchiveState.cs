@@ -42,8 +42,11 @@ internal sealed class ArchiveState
 /// <param name="Lost">An object that its newest points need, and that is missing or has changed; null for none.</param>
 /// <param name="Rival">The newest history, if that is a later one; otherwise null.</param>
 /// <param name="Newest">The number of the newest segment, whoever has written it.</param>
-internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, HistoryMark? Rival, long Newest)
+internal sealed record ArchiveAudit(ArchiveEnd Of, string? Lost, StoredHistory? Rival, long Newest)
 {
     /// <summary>The histories with backups that this one has not replaced, so that a restore must choose.</summary>
     public IReadOnlyList<int> Others { get; init; } = [];
+
+    /// <summary>The number of the newest generation that has no bases left; 0 for none.</summary>
+    public long LostGeneration { get; init; }
 }

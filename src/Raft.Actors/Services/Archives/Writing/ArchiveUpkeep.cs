@@ -1,5 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Archives.Layout;
+using Raft.Actors.Archives.Reading;
 using Raft.Actors.Serialization;
 
 namespace Raft.Actors.Archives.Writing;
@@ -35,23 +36,24 @@ internal sealed class ArchiveUpkeep(IArchivedService service, Bucket bucket, Arc
         if (!isNew && service.Now - _auditedAt < interval && !await HasNewsAsync(end, stop).ConfigureAwait(false)) return;
 
         var all = await StoredHistory.ListAsync(bucket, stop).ConfigureAwait(false);
-        var (lost, newest) = all.Exists(one => one.Mark.Equals(end.History.Mark))
+        var found = all.Exists(one => one.Mark.Equals(end.History.Mark))
             ? await FindLostAsync(end, stop).ConfigureAwait(false)
-            : (ObjectNames.Mark(end.History.Number), 0);
-        var rival = all.FindLast(one => one.Number > end.History.Number)?.Mark;
+            : new ArchiveAudit(end, ObjectNames.Mark(end.History.Number), Rival: null, Newest: 0);
+        var rival = all.FindLast(one => one.Number > end.History.Number);
         if (rival is not null && state.Audit?.Rival?.Number != rival.Number)
             service.Log.Warning(
                 "Another service has begun history {Other} at {Address}, so a restore must name history {Own}.",
                 rival.Number, bucket.Address, end.History.Number);
         List<int> others = [];
-        foreach (var one in all.Where(one => one.Number != end.History.Number && !end.History.Succeeds(one)))
+        foreach (var one in all.Where(one => one.Number != end.History.Number))
         {
             // A later history may be about to get its first segment.
-            if (one.Number > end.History.Number || await one.LastSegmentAsync(stop).ConfigureAwait(false) > 0)
+            var known = end.History.Succeeds(one) ? end.History.EndOf(one.Name) ?? long.MaxValue : 0;
+            if (one.Number > end.History.Number || await one.LastSegmentAsync(stop).ConfigureAwait(false) > known)
                 others.Add(one.Number);
         }
 
-        (state.Audit, _auditedAt) = (new ArchiveAudit(end, lost, rival, newest) { Others = others }, service.Now);
+        (state.Audit, _auditedAt) = (found with { Rival = rival, Others = others }, service.Now);
     }
 
     public async Task PruneAsync(CancellationToken stop)
@@ -76,7 +78,7 @@ internal sealed class ArchiveUpkeep(IArchivedService service, Bucket bucket, Arc
                 await history.Bucket.DeleteAsync(ObjectNames.Segment(history.Number, number), stop).ConfigureAwait(false);
         }
 
-        foreach (var former in header.GivesUpFormer ? history.Mark.Replaces : [])
+        foreach (var former in history.Mark.Replaces.Where(one => one.IsOwnPast && header.GivesUpFormer))
             await DeleteAsync(former, stop).ConfigureAwait(false);
         _pruned = (history.Number, oldest, kept[^1], header.GivesUpFormer);
     }
@@ -113,7 +115,7 @@ internal sealed class ArchiveUpkeep(IArchivedService service, Bucket bucket, Arc
         return isFound;
     }
 
-    private static async Task<(string? Lost, long Newest)> FindLostAsync(ArchiveEnd end, CancellationToken stop)
+    private async Task<ArchiveAudit> FindLostAsync(ArchiveEnd end, CancellationToken stop)
     {
         var (history, header) = end;
         var (expected, first, newest) = (header.Number, header.BaseSets().Min(set => set.Generation), 0L);
@@ -128,6 +130,13 @@ internal sealed class ArchiveUpkeep(IArchivedService service, Bucket bucket, Arc
         var lost = expected >= first
             ? ObjectNames.Segment(history.Number, expected)
             : header.BaseSets().Select(set => set.FindLost(bases)).FirstOrDefault(name => name is not null);
-        return (lost, newest);
+        if (header.Current?.Inherits() == true
+            && !(await ArchiveContents.ReadAsync(bucket, stop).ConfigureAwait(false)).HasOriginOf(history.Name))
+            lost ??= $"{ObjectNames.Mark(history.Mark.Parent.History.Number)} or one of that history";
+
+        // The first generation of a restored service needs no bases.
+        var based = bases.Keys.Select(ObjectNames.GenerationOf).Append(history.Mark.Parent is null ? null : 1).ToHashSet();
+        var baseless = header.Generations.LastOrDefault(one => !based.Contains(one.Number));
+        return new ArchiveAudit(end, lost, Rival: null, newest) { LostGeneration = baseless?.Number ?? 0 };
     }
 }

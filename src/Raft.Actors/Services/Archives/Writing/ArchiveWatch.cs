@@ -1,7 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Archives.Layout;
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Serialization;
 
 namespace Raft.Actors.Archives.Writing;
 
@@ -37,7 +37,9 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
     {
         try
         {
-            return service.Process.History is { } name ? await LookAsync(name, stop).ConfigureAwait(false) : null;
+            return service.Process.News is { History: { } name, Keep: var keep }
+                ? await LookAsync(name, keep, stop).ConfigureAwait(false)
+                : null;
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
@@ -46,12 +48,15 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
         }
     }
 
-    private async Task<string?> LookAsync(HistoryName name, CancellationToken stop)
+    private async Task<string?> LookAsync(HistoryName name, TimeSpan keep, CancellationToken stop)
     {
         if (await StoredHistory.FindAsync(bucket, name, stop).ConfigureAwait(false) is not { } history)
             return Unfit($"{bucket.Address} lacks the leader's history {name.Number}. Give all nodes one address and mount.");
-        if (history.Mark.KeyId != bucket.KeyId)
+        if (history.WhyUnreadable is not null)
             return Unfit($"Its backup key is not that of the leader's history {name.Number}. Give all nodes the same one.");
+        if (options.NamedKeep is { } own && (own - keep).Duration().TotalSeconds >= 1)
+            return $"{service.Self} keeps backups for {Readable.Duration(own)}, and the leader for {Readable.Duration(keep)}. "
+                + "Give all nodes the same Keep, because each prunes by its own when it leads.";
         if (service.Now >= _writeDue)
         {
             // The mark exists, so this changes nothing.
@@ -59,17 +64,17 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
             _writeDue = service.Now + WriteInterval;
         }
 
-        if (await FindLostAsync(history, stop).ConfigureAwait(false) is { } lost)
+        if (await FindLostAsync(history, keep, stop).ConfigureAwait(false) is { } lost)
             return $"{bucket.Address} has lost this service's earlier backups (history {lost.Number}), so new ones have begun. "
                 + "Check the mount. If the old ones are gone, this warning ends when they would have expired.";
         memory.Keep(bucket.Address, name);
         return null;
     }
 
-    private async Task<HistoryName?> FindLostAsync(StoredHistory now, CancellationToken stop) =>
+    private async Task<HistoryName?> FindLostAsync(StoredHistory now, TimeSpan keep, CancellationToken stop) =>
         memory.Last is var (address, former) && address == bucket.Address && former != now.Name
-        && service.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(now.Mark.Began) < options.Keep
-        && now.Mark.Replaces.All(one => RaftCodec.FromProto(one.Name) != former)
+        && service.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(now.Mark.Began) < keep
+        && now.EndOf(former) is null
         && await StoredHistory.FindAsync(bucket, former, stop).ConfigureAwait(false) is null
             ? former
             : null;

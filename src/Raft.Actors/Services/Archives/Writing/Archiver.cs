@@ -153,16 +153,27 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
         var (generations, age) = (header?.Generations ?? [], service.Now - state.Restorable?.Began);
         if (header is { Current: null } && generations.Count > 0)
             problem ??= "The archive has a gap, and new bases are being uploaded.";
-        DateTimeOffset? oldest = age is not null && generations is [var first, ..]
+        var (audit, history) = (state.Audit, state.End?.History.Name);
+        var whole = generations.SkipWhile(one => one.Number <= audit?.LostGeneration).ToArray();
+        DateTimeOffset? oldest = age is not null && whole is [var first, ..]
             ? DateTimeOffset.FromUnixTimeMilliseconds(first.From)
             : null;
-        var status = new BackupStatus(bucket.Address, age ?? TimeSpan.Zero, oldest, problem) { Warning = WarningOf(state.Audit) };
-        var news = new GetCommitPosition { Status = status, History = state.End?.History.Name };
+        var status = new BackupStatus(bucket.Address, age ?? TimeSpan.Zero, oldest, problem)
+        {
+            Warning = whole.Length == generations.Count
+                ? WarningOf(audit)
+                : $"{bucket.Address} has lost earlier bases of this service. Remove what deletes them, such as a lifecycle rule. "
+                    + "This warning ends when they would have expired.",
+        };
+        var news = new GetCommitPosition { Status = status, History = history, Keep = options.KeepOf(header ?? new()) };
         _ = service.First.PollAsync(news, _ => true, stop);
     }
 
-    private string? WarningOf(ArchiveAudit? audit) => audit is not { Others: [_, ..] others } ? null
+    /// <summary>The service that came second must move.</summary>
+    private string? WarningOf(ArchiveAudit? audit) =>
+        audit is not { Others: [var first, ..] others, Of.History.Number: var own } ? null
         : $"{bucket.Address} also has history {string.Join(" and ", others)} of another service, so a restore needs --history "
-            + $"{audit.Of.History.Number}, and none happens at the start. Give that service another address, and delete "
-            + "its history.";
+            + $"{own}, and none happens at the start. " + (first < own
+                ? $"Unless that service is gone for good, give this one another address, and then delete history {own}."
+                : "Give that service another address, and then delete its history.");
 }

@@ -65,29 +65,42 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
                 left, bucket.Address);
         var others = all.Where(one => own is not null && one != own && !own.Succeeds(one)).Select(one => one.Number);
         var mark = new HistoryMark { IsSuccessor = isSuccessor, Others = { others } };
-        if (isSuccessor) await AddPastAsync(mark, all, own, stop).ConfigureAwait(false);
-        return await ClaimAsync(all, cut, mark, stop).ConfigureAwait(false);
+        var keep = isSuccessor ? await AddPastAsync(mark, all, own, stop).ConfigureAwait(false) : 0;
+        return await ClaimAsync(all, cut, mark, stop).ConfigureAwait(false) is { } claimed
+            ? new ArchiveEnd(claimed, new SegmentHeader { Keep = keep })
+            : null;
     }
 
-    /// <summary>Names the point from which the service was restored, and the histories that are known to be its past.</summary>
-    private async Task AddPastAsync(HistoryMark mark, List<StoredHistory> all, StoredHistory? own, CancellationToken stop)
+    /// <summary>Names the point from which the service was restored, and the histories that it replaces.</summary>
+    /// <returns>The <see cref="SegmentHeader.Keep"/> of its last history; 0 if that is unknown.</returns>
+    private async Task<long> AddPastAsync(HistoryMark mark, List<StoredHistory> all, StoredHistory? own, CancellationToken stop)
     {
         var origin = service.Process.Restored.GetValueOrDefault(service.First.Id)?.Origin;
         var parent = own is null ? all.Find(one => one.Name == origin?.History) : null;
         if (parent?.Mark.KeyId == bucket.KeyId) mark.Parent = RaftCodec.ToProto(origin);
-        if ((own ?? parent) is not { } last) return;
+        var last = (own ?? parent)?.Readable;
+        var header = last is null ? new SegmentHeader() : (await last.ReadEndAsync(stop).ConfigureAwait(false)).Header;
 
         // An earlier restore of the same past may have been given up.
-        IEnumerable<HistoryName?> LineOf(StoredHistory one) =>
-            one.Mark.Replaces.Select(former => RaftCodec.FromProto(former.Name)).Append(one.Name);
-        foreach (var one in all.Where(one => !mark.Others.Contains(one.Number) && LineOf(one).Intersect(LineOf(last)).Any()))
+        static IEnumerable<HistoryName?> LineOf(StoredHistory? one) => one is null ? []
+            : one.Mark.Replaces.Where(old => old.IsOwnPast).Select(old => RaftCodec.FromProto(old.Name)).Append(one.Name);
+        foreach (var one in all.Where(one => !mark.Others.Contains(one.Number)))
         {
-            var segment = await one.LastSegmentAsync(stop).ConfigureAwait(false);
-            mark.Replaces.Add(new FormerHistory { Name = RaftCodec.ToProto(one.Name), LastSegment = segment });
+            // A former leader of this very service may add a last segment.
+            var isRunning = one.Number == own?.Number && Knows(header.Writers);
+            mark.Replaces.Add(new FormerHistory
+            {
+                Name = RaftCodec.ToProto(one.Name),
+                LastSegment = isRunning ? long.MaxValue : await one.LastSegmentAsync(stop).ConfigureAwait(false),
+                IsOwnPast = LineOf(one).Intersect(LineOf(own ?? parent)).Any(),
+            });
         }
+
+        return header.Keep;
     }
 
-    private async Task<ArchiveEnd?> ClaimAsync(List<StoredHistory> all, ServiceCut cut, HistoryMark mark, CancellationToken stop)
+    private async Task<StoredHistory?> ClaimAsync(
+        List<StoredHistory> all, ServiceCut cut, HistoryMark mark, CancellationToken stop)
     {
         if (bucket.KeyId.Length == 0 && all.Exists(one => one.Mark.KeyId.Length > 0))
             throw new IOException(
@@ -107,7 +120,7 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
         if (mark.Number > 1 && (!mark.IsSuccessor || all.Count == 0))
             service.Log.Warning("{Address} has backups of another service, or has lost those of this one.", bucket.Address);
         await TestAsync(claimed, stop).ConfigureAwait(false);
-        return new ArchiveEnd(claimed, new SegmentHeader());
+        return claimed;
     }
 
     private static bool IsOf(ServiceCut cut, IEnumerable<ArchivedGroup> archived) =>

@@ -49,8 +49,8 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         Draft.Renew(olderThan: service.UtcNow - options.Every);
         var isDue = Draft.HasChanges
             ? state.IsHurried || _seen - _savedAt >= Linger
-            : Draft.IsIdleFor(state.IsHurried ? SegmentDraft.MaxUnknown : IdleInterval);
-        if (isDue || Draft.IsAwaited || SeemsReplaced(newest))
+            : Draft.IsIdleFor(state.IsHurried ? SegmentHeaders.MaxUnknown : IdleInterval);
+        if (isDue || Draft.IsAwaited || SeemsReplaced())
             await SaveAsync(stop).ConfigureAwait(false);
         else if (Draft is { Header: { IsBehind: false, Current: not null }, Cuts: [.., var unchanged] })
             state.Cuts.RemoveBefore(state.Restorable = unchanged);
@@ -110,11 +110,9 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
             : "its last object is missing or damaged";
     }
 
-    /// <summary>
-    /// A restore takes a history that has begun after this one's last point for its successor. A new point refutes that.
-    /// </summary>
-    private bool SeemsReplaced(ServiceCut cut) => Draft.Header.Current is not null && state.Audit?.Rival?.Began is { } began
-        && Draft.Header.Generations[^1].To <= began && began < cut.Date.ToUnixTimeMilliseconds();
+    /// <summary>A restore takes a history for replaced until that has a segment which its successor has not seen.</summary>
+    private bool SeemsReplaced() => state is { Audit.Rival: { } rival, End: var (history, header) }
+        && rival.EndOf(history.Name) is < long.MaxValue and var seen && header.Number <= seen;
 
     private void BeginAfterGap(ServiceCut cut, string why)
     {
@@ -166,10 +164,11 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
         var (restorable, header) = (draft.Seal(unchangedAt: state.Restorable?.Date ?? state.UnchangedAt), draft.Header);
+        header.Keep = (long?)options.NamedKeep?.TotalMilliseconds ?? header.Keep;
         await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Mark.Equals(history.Mark)
             && intact.Generation == header.Current?.Generation)
-            draft.Expire(options.Keep, service.UtcNow, hasParent: history.Mark.Parent is not null);
+            draft.Expire(options.KeepOf(header), service.UtcNow, hasParent: history.Mark.Parent is not null);
         if (!await history.IsThereAsync(stop).ConfigureAwait(false)) return false;
         if (!await history.TryAppendAsync(header, draft.Body, stop).ConfigureAwait(false)) return false;
 

@@ -9,9 +9,6 @@ namespace Raft.Actors.Archives.Writing;
 /// </summary>
 internal sealed class SegmentDraft
 {
-    /// <summary>A longer time without a cut before a change is a hole. An election takes less.</summary>
-    public static readonly TimeSpan MaxUnknown = TimeSpan.FromSeconds(10);
-
     /// <summary>A segment is uploaded at this size at the latest.</summary>
     private const int MaxBytes = 4 << 20;
 
@@ -223,7 +220,7 @@ internal sealed class SegmentDraft
             var (from, isChange) = (Math.Max(NewestDate, known?.ToUnixTimeMilliseconds() ?? 0), hasChanged && IsNew(cut));
             var followsGap = Header.Generations[^1] is { FollowsGap: true, FirstSegment: 0 };
             AddPoint(cut);
-            if (isChange && !followsGap && NewestDate - from > MaxUnknown.TotalMilliseconds) AddHole(from);
+            if (isChange && !followsGap && NewestDate - from > SegmentHeaders.MaxUnknown.TotalMilliseconds) AddHole(from);
         }
 
         return news.LastOrDefault();

@@ -15,8 +15,9 @@ internal static partial class Samples
         [
             new RestoreContinued(new LogIndex(900), new Term(80)),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7) { Origin = new(history, Segment: 4, Date: 9) },
-            earlier.OfType<GetCommitPosition>().First() with { History = history, Status = backup },
+            earlier.OfType<GetCommitPosition>().First() with { History = history, Keep = Second, Status = backup },
             status with { Backup = backup },
+            earlier.OfType<CommitPosition>().First() with { RestorableAge = 3 * Second },
             .. earlier,
         ];
     }
@@ -100,7 +101,6 @@ internal static partial class Samples
                 HasEntries = true,
                 AwaitsReadmission = true,
                 HasDiverged = true,
-                RestorableAge = TimeSpan.FromSeconds(3),
                 Voters = [new(N1, 11)],
                 Outgoing = [new(N2, 12)],
                 Tags = [5],

@@ -48,6 +48,30 @@ public sealed class ArchiveAlarmTests
     }
 
     [Fact]
+    public void A_follower_warns_if_it_would_keep_backups_for_another_time()
+    {
+        var leader = new FakeService(_storage, "a") { Options = { Keep = TimeSpan.FromDays(90) } }.Start();
+
+        var follower = new FakeService(_storage, "a") { Leader = leader, Options = { Keep = TimeSpan.FromDays(9) } }.Start();
+
+        Assert.Contains("the same Keep", follower.Process.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Lost_bases_stay_an_alarm_after_new_ones_and_are_not_the_oldest_backup()
+    {
+        var service = new FakeService(_storage, "a").Start();
+        var lostAt = service.UtcNow;
+
+        foreach (var name in _storage.NamesIn(ObjectNames.Bases(1))) _storage.Objects.Remove(name);
+        service.Write("b");
+        _storage.Run(seconds: 70);
+
+        Assert.Contains("has lost earlier bases", service.Status!.Warning, StringComparison.Ordinal);
+        Assert.True(service.Status.Oldest > lostAt);
+    }
+
+    [Fact]
     public void A_node_remembers_its_backups_across_a_restart_and_warns_until_their_mount_is_back()
     {
         using var folder = new TempFolder();
@@ -68,9 +92,12 @@ public sealed class ArchiveAlarmTests
     {
         var service = new FakeService(_storage, "a").Start();
 
-        (await FakeService.RestoreAsync(_storage)).Start().Kill();
+        var copy = (await FakeService.RestoreAsync(_storage)).Start();
+        _storage.Run(seconds: 62);
+        copy.Write("x").Kill();
 
         Assert.Contains("also has history 2", service.Status!.Warning, StringComparison.Ordinal);
+        Assert.EndsWith("and then delete history 2.", copy.Status!.Warning, StringComparison.Ordinal);
         foreach (var name in _storage.NamesIn("000002/").Append(ObjectNames.Mark(2))) _storage.Objects.Remove(name);
         _storage.Run(seconds: 62);
         Assert.Null(service.Status.Warning);

@@ -97,7 +97,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         {
             await PauseAsync(TimeSpan.Zero, default).ConfigureAwait(false);
             var bucket = storage.BucketOf(Options.Key, Options.OldKey);
-            Process.History = Leader?.Process.History;
+            Process.News = Leader?.Process.News;
             _ = new ArchiveWatch(this, bucket, Options, Memory).RunAsync(default);
             if (Leader is null) await (Archiver = new(this, bucket, Options)).RunAsync(default).ConfigureAwait(false);
         }
@@ -170,7 +170,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         switch (message)
         {
             case GetCommitPosition get:
-                (Status, Process.History) = (get.Status ?? Status, get.History ?? Process.History);
+                (Status, Process.News) = (get.Status ?? Status, get.History is null ? Process.News : get);
                 return new CommitPosition(Self, Cluster, Term, PointAt(Letters.Length))
                 {
                     IsArchived = true,

@@ -41,6 +41,66 @@ public sealed class FormerHistoryTests
     }
 
     [Fact]
+    public async Task A_service_whose_restored_point_is_gone_reports_no_backups_until_it_has_bases()
+    {
+        new FakeService(_storage, "a").Start().Kill();
+        var service = await FakeService.RestoreAsync(_storage);
+        foreach (var name in _storage.NamesIn(ObjectNames.Bases(1))) _storage.Objects.Remove(name);
+        _storage.Refused = ObjectNames.Bases(2);
+
+        service.Start().Write("b").Write("c");
+
+        Assert.Contains("has a gap", service.Warnings, StringComparison.Ordinal);
+        Assert.True(service.Status!.Age > TimeSpan.FromSeconds(10));
+        _storage.Refused = null;
+        Assert.Equal(service.Write("d").Letters, await _storage.RestoreAsync());
+    }
+
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(1)]
+    public async Task A_wrong_clock_at_the_start_of_a_history_does_not_hide_that_it_replaces_its_parent(int hours)
+    {
+        new FakeService(_storage, "a").Start().Kill();
+        var service = await FakeService.RestoreAsync(_storage);
+        service.ClockError = TimeSpan.FromHours(hours);
+        service.Start().ClockError = TimeSpan.Zero;
+
+        var at = service.Write("b").UtcNow;
+        service.Write("c");
+
+        Assert.Equal(("ab", "abc"), (await _storage.RestoreAsync(at: at), await _storage.RestoreAsync()));
+    }
+
+    [Fact]
+    public async Task A_time_between_two_histories_is_refused_and_one_after_the_last_gets_a_warning()
+    {
+        var first = new FakeService(_storage, "a").Start();
+        _storage.Refused = "";
+        var unknown = first.Write("b").Write("c").UtcNow;
+        first.Kill();
+        _storage.Refused = null;
+        Assert.Contains("lacks any later writes", await _storage.RestoreAsync(at: unknown), StringComparison.Ordinal);
+
+        (await FakeService.RestoreAsync(_storage)).Start();
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(at: unknown));
+        Assert.StartsWith("No history has", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_service_that_has_lost_its_setting_keeps_its_backups_as_long_as_before()
+    {
+        new FakeService(_storage, "a") { Options = { Keep = TimeSpan.FromDays(90) } }.Start().Kill();
+
+        var restarted = new FakeService(_storage, "ab").Start();
+        restarted.Kill();
+        var restored = (await FakeService.RestoreAsync(_storage)).Start();
+
+        Assert.All([restarted, restored], one => Assert.Equal(TimeSpan.FromDays(90), one.Process.News!.Keep));
+    }
+
+    [Fact]
     public async Task Former_histories_expire_when_no_restore_within_the_retention_needs_them()
     {
         new FakeService(_storage, "a").Start().Kill();

@@ -50,7 +50,7 @@ public sealed class WrongClockTests
         _service.Start().Kill();
         _storage.Refused = "000001/bases/";
 
-        var behind = new FakeService(_storage, "ab") { ClockError = TimeSpan.FromHours(-7) }.Start();
+        var behind = new FakeService(_storage, "ab") { Pace = _service.Pace, ClockError = TimeSpan.FromHours(-7) }.Start();
 
         Assert.Equal((null, TimeSpan.Zero), (behind.Status!.Oldest, behind.Status.Age));
     }
