@@ -20,8 +20,8 @@ internal sealed class ArchiveChecks
     private readonly WorkloadRule _restores, _instants, _kept, _single;
     private readonly List<RestoredPoint> _points = [];
 
-    /// <summary>For each group and entry, the step of the run that has committed it.</summary>
-    private readonly List<long>[] _commits;
+    /// <summary>For each group and entry, the step of the run that has committed it, and its true time.</summary>
+    private readonly List<(long Step, TimeSpan At)>[] _commits;
     private readonly Dictionary<int, SeenHistory> _histories = [];
     private DateTimeOffset _latestDate = DateTimeOffset.UnixEpoch;
 
@@ -32,8 +32,9 @@ internal sealed class ArchiveChecks
         _bucket = new Bucket(objects, options.Key, (_, _) => Task.CompletedTask);
         (_restores, _instants) = (Rule(Restores), Rule("points are instants"));
         (_kept, _single) = (Rule("recent points are kept"), Rule("a service has one history"));
-        _commits = [.. world.Groups.Select(_ => new List<long>())];
-        foreach (var group in world.Groups) group.Committed.OnAdded = () => _commits[group.Number].Add(world.Loop.Steps);
+        _commits = [.. world.Groups.Select(_ => new List<(long, TimeSpan)>())];
+        foreach (var group in world.Groups)
+            group.Committed.OnAdded = () => _commits[group.Number].Add((world.Loop.Steps, world.Loop.Now));
         objects.OnChanged = () => Examine(rereads: false);
     }
 
@@ -113,7 +114,7 @@ internal sealed class ArchiveChecks
         _points.Add(point);
 
         long StepOf(RestoredPart part, int index) =>
-            _commits[part.Group.Number] is var steps && index <= steps.Count ? steps[index - 1] : long.MaxValue;
+            _commits[part.Group.Number] is var steps && index <= steps.Count ? steps[index - 1].Step : long.MaxValue;
         var last = point.Parts.MaxBy(part => StepOf(part, part.End))!;
         var next = point.Parts.MinBy(part => StepOf(part, part.End + 1))!;
         if (_instants.Holds(StepOf(last, last.End) <= StepOf(next, next.End + 1))) return;
@@ -132,9 +133,10 @@ internal sealed class ArchiveChecks
         }
     }
 
-    /// <summary>A wrong date alone makes no point old.</summary>
-    private bool IsOld(RestoredPoint point) => point.Plan.Date <= _latestDate - _keep && point.Parts.Any(
-        part => part.Group.Committed.Entries[^1].Time - part.Group.Committed.Entries[part.End - 1].Time + Rounding >= _keep);
+    /// <summary>A wrong date alone makes no point old. Log time may run faster than true time, if a clock drifts.</summary>
+    private bool IsOld(RestoredPoint point) => point.Plan.Date <= _latestDate - _keep && point.Parts.Any(part =>
+        _world.Loop.Now - _commits[part.Group.Number][part.End - 1].At >= _keep
+        || part.Group.Committed.Entries[^1].Time - part.Group.Committed.Entries[part.End - 1].Time + Rounding >= _keep);
 
     private sealed class SeenHistory
     {
