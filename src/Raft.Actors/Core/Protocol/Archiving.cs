@@ -19,6 +19,9 @@ internal sealed record GetCommitPosition(int HoldMilliseconds = 0)
     /// <summary>The history that the service writes, with such news.</summary>
     public HistoryName? History { get; init; }
 
+    /// <summary>The last date, by the archiver's clock, at which the service had the state of the newest point.</summary>
+    public DateTimeOffset? UnchangedAt { get; init; }
+
     /// <summary>How long the archiver keeps backups, with such news.</summary>
     public TimeSpan Keep { get; init; }
 

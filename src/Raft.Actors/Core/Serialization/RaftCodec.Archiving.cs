@@ -19,11 +19,14 @@ internal static partial class RaftCodec
     private static BackupStatus? FromProto(BackupStatusMessage? p) => p is null ? null : new(
         p.Address,
         EntriesCodec.ToTime(Math.Clamp(p.Age, 0, long.MaxValue >> 20)),
-        p.Oldest is > 0 and < long.MaxValue >> 20 ? DateTimeOffset.FromUnixTimeMilliseconds(p.Oldest) : null,
+        DateOf(p.Oldest),
         p.Problem.Length > 0 ? p.Problem : null)
     {
         Warning = p.Warning.Length > 0 ? p.Warning : null,
     };
+
+    private static DateTimeOffset? DateOf(long date) =>
+        date is > 0 and < long.MaxValue >> 20 ? DateTimeOffset.FromUnixTimeMilliseconds(date) : null;
 
     public static HistoryNameMessage? ToProto(HistoryName? m) => m is null ? null : new() { Number = m.Number, Began = m.Began };
 
@@ -42,6 +45,7 @@ internal static partial class RaftCodec
         Status = ToProto(m.Status),
         History = ToProto(m.History),
         Keep = (long)m.Keep.TotalMilliseconds,
+        UnchangedAt = m.UnchangedAt?.ToUnixTimeMilliseconds() ?? 0,
         Tags = { m.Tags },
     };
 
@@ -51,6 +55,7 @@ internal static partial class RaftCodec
         Status = FromProto(p.Status),
         History = FromProto(p.History),
         Keep = EntriesCodec.ToTime(Math.Clamp(p.Keep, 0, long.MaxValue >> 20)),
+        UnchangedAt = DateOf(p.UnchangedAt),
         Tags = p.Tags.ToArray(),
     };
 

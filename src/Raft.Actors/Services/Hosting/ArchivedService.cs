@@ -28,6 +28,8 @@ internal sealed class ArchivedService(ActorSystem system, RaftSettings first) : 
 
     public IReadOnlyList<GroupId> LeftOut => Groups.LeftOut;
 
+    public IReadOnlyList<NodeId> WithoutBackups => Ready.Unready;
+
     private ArchivingNodes Ready => field ??= new ArchivingNodes(Self, Of(Groups.Serve(first.Group.Value)));
 
     private RaftGroups Groups => RaftGroups.Get(system);

@@ -51,7 +51,7 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
     /// <param name="stop">Stops reading.</param>
     /// <param name="span">The number of a span of that history; null if only one can be meant.</param>
     /// <exception cref="InvalidDataException">There is no such point; the message says which there are.</exception>
-    public async Task<RestorePlan> FindAsync(DateTimeOffset? at, int? history, CancellationToken stop, int? span = null)
+    public Task<RestorePlan> FindAsync(DateTimeOffset? at, int? history, CancellationToken stop, int? span = null)
     {
         var date = at?.ToUnixTimeMilliseconds() ?? long.MaxValue;
         var named = histories.Where(one => !one.IsEmpty && (history ?? one.History.Number) == one.History.Number).ToList();
@@ -59,10 +59,11 @@ internal sealed class ArchiveContents(string address, IReadOnlyList<HistoryConte
             throw new InvalidDataException($"{address} has no backups{(history is null ? "" : $" in history {history}")}.");
 
         var chosen = named is [var only] ? only : Choose(named, date);
-        var plan = await chosen.FindAsync(date, span, stop).ConfigureAwait(false);
-        if (at is null && histories.FirstOrDefault(one => one.IsEmpty && chosen.IsReplacedBy(one.History)) is { } later)
-            plan.Warnings.Add($"The service went on in history {later.History.Number}, whose writes can't be restored.");
-        return plan;
+        var later = histories.Where(one => at is null && history is null && one is { IsEmpty: true, LastSegment: > 0 })
+            .FirstOrDefault(one => chosen.IsReplacedBy(one.History));
+        return later is null ? chosen.FindAsync(date, span, stop) : throw new InvalidDataException(
+            $"The service went on in history {later.History.Number}, which has no point yet. To give up its writes, and go back "
+            + $"to {HistoryContents.TextOf(chosen.To)}, run raft restore with --history {chosen.History.Number}.");
     }
 
     /// <summary>The marks say which history has replaced which. A date only has to lie within one.</summary>

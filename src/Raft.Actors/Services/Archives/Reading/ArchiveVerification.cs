@@ -10,7 +10,6 @@ internal static class ArchiveVerification
     /// <exception cref="InvalidDataException">An object is missing or damaged.</exception>
     public static async Task RunAsync(HistoryContents contents, RestorePlan newest, CancellationToken stop)
     {
-        if (contents.Problem is { } problem) throw new InvalidDataException(problem);
         foreach (var generation in newest.Generations.Reverse())
         {
             try
@@ -20,13 +19,19 @@ internal static class ArchiveVerification
                     await plan.ReadBaseAsync(GroupId.Parse(end.Group), ReadAsync, stop).ConfigureAwait(false);
                 await plan.ReadLogAsync(stop).LongCountAsync(stop).ConfigureAwait(false);
             }
-            catch (InvalidDataException)
+            catch (InvalidDataException e)
             {
                 // The service may have pruned it meanwhile.
                 var (header, _) = await newest.History.ReadEndAsync(stop).ConfigureAwait(false);
-                if (!(header.Generations.FirstOrDefault()?.Number > generation.Number)) throw;
+                if (header.Generations.FirstOrDefault()?.Number > generation.Number) continue;
+                throw generation == newest.Generations[^1] ? new InvalidDataException(e.Message, e) : OfEarlier(e.Message);
             }
         }
+
+        if (contents.Problem is { } problem) throw OfEarlier(problem);
+
+        static InvalidDataException OfEarlier(string why) =>
+            new($"The newest point can be restored, but some earlier backups are damaged until they expire. {why}");
 
         Task<(SnapshotBytes, Digest)> ReadAsync(SnapshotBytes header, Stream content) =>
             RaftBackup.ReadBytesAsync(content, header, _ => Task.CompletedTask, stop);

@@ -205,7 +205,7 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
         if (parent is not null) _origin ??= await parent.FindOriginAsync(history.Mark.Parent, stop).ConfigureAwait(false);
         if (_origin is null && generation == _header.Generations[^1])
             _problem = $"History {history.Number} builds on a point of history {history.Mark.Parent?.History.Number}, which is "
-                + "missing or can't be read.";
+                + "missing or can't be read. Choose what is left of that with --history.";
         return _origin is not null;
     }
 

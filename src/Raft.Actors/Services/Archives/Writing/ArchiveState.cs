@@ -17,8 +17,12 @@ internal sealed class ArchiveState
     /// <summary>The newest cut that is known to be restorable.</summary>
     public ServiceCut? Restorable { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>A date at which the service still had the state of the newest point, by the news of a former leader.</summary>
-    public DateTimeOffset? UnchangedAt { get; set; }
+    /// <summary>The last news of the leader before this one; null if the process has none.</summary>
+    public GetCommitPosition? FormerNews { get; init; }
+
+    /// <inheritdoc cref="GetCommitPosition.UnchangedAt"/>
+    public DateTimeOffset? UnchangedAt =>
+        Restorable?.Date ?? (FormerNews?.History == End?.History.Name ? FormerNews?.UnchangedAt : null);
 
     /// <summary>What the last look at the stored objects has found.</summary>
     public ArchiveAudit? Audit { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

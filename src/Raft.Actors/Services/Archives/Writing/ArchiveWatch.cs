@@ -37,8 +37,8 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
     {
         try
         {
-            return service.Process.News is { History: { } name, Keep: var keep }
-                ? await LookAsync(name, keep, stop).ConfigureAwait(false)
+            return service.Process.News is { History: { } name, Keep: var keep, Status.Address: var address }
+                ? await LookAsync(address, name, keep, stop).ConfigureAwait(false)
                 : null;
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
@@ -48,10 +48,16 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
         }
     }
 
-    private async Task<string?> LookAsync(HistoryName name, TimeSpan keep, CancellationToken stop)
+    private async Task<string?> LookAsync(string address, HistoryName name, TimeSpan keep, CancellationToken stop)
     {
         if (await StoredHistory.FindAsync(bucket, name, stop).ConfigureAwait(false) is not { } history)
-            return Unfit($"{bucket.Address} lacks the leader's history {name.Number}. Give all nodes one address and mount.");
+        {
+            // Either of the two may be wrong.
+            var past = memory.Last?.Address == bucket.Address ? $", and {service.Self} has seen earlier backups there" : "";
+            return $"The leader writes backups to {address}, and {service.Self} does not see them at {bucket.Address}{past}. "
+                + "Give all nodes the same address, mount and server.";
+        }
+
         if (history.WhyUnreadable is not null)
             return Unfit($"Its backup key is not that of the leader's history {name.Number}. Give all nodes the same one.");
         if (options.NamedKeep is { } own && (own - keep).Duration().TotalSeconds >= 1)

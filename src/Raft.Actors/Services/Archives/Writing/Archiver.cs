@@ -31,7 +31,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     {
         while (true)
         {
-            if (await LeaderAsync(stop).ConfigureAwait(false) is { } own) await ArchiveAsync(own, stop).ConfigureAwait(false);
+            if (await LeadsAsync(stop).ConfigureAwait(false)) await ArchiveAsync(stop).ConfigureAwait(false);
             await service.PauseAsync(Tick, stop).ConfigureAwait(false);
         }
     }
@@ -67,17 +67,14 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     /// <summary>CancelAsync would continue in the thread pool, which a simulation must stay out of.</summary>
     private static void Cancel(CancellationTokenSource source) => source.Cancel();
 
-    /// <returns>Null unless this process leads.</returns>
-    private async Task<CommitPosition?> LeaderAsync(CancellationToken stop) =>
+    private async Task<bool> LeadsAsync(CancellationToken stop) =>
         await service.First.TryAskAsync<CommitPosition>(service.Self, new GetCommitPosition(), stop).ConfigureAwait(false)
-            is { Last: not null } own && !own.Cluster.IsDrill()
-            ? own
-            : null;
+            is { Last: not null } own && !own.Cluster.IsDrill();
 
-    private async Task ArchiveAsync(CommitPosition own, CancellationToken stop)
+    private async Task ArchiveAsync(CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var state = _state = new ArchiveState { UnchangedAt = service.UtcNow - own.RestorableAge };
+        var state = _state = new ArchiveState { FormerNews = service.Process.News };
         var cuts = new CutTaker(service, state.Tags, group => state.End?.LastOf(group) ?? LogIndex.Zero);
         var upkeep = new ArchiveUpkeep(service, bucket, state);
         BaseUploader[] bases = [new(service, state, header => header.Current), new(service, state, header => header.Next)];
@@ -93,7 +90,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             _ = RepeatAsync(step, pause, why => Note(problems, at, why), term.Token);
 
         // If a base ended with the leadership, a large one might never be finished.
-        for (var (busyAt, leads) = (service.Now, true); ; leads = await LeaderAsync(stop).ConfigureAwait(false) is not null)
+        for (var (busyAt, leads) = (service.Now, true); ; leads = await LeadsAsync(stop).ConfigureAwait(false))
         {
             if (leads) Report(state, problems, stop);
             if (leads || state.IsHurried || Array.Exists(bases, one => one.IsBusy)) busyAt = service.Now;
@@ -160,14 +157,18 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             : null;
         var status = new BackupStatus(bucket.Address, age ?? TimeSpan.Zero, oldest, problem)
         {
-            Warning = whole.Length == generations.Count
-                ? WarningOf(audit)
-                : $"{bucket.Address} has lost earlier bases of this service. Remove what deletes them, such as a lifecycle rule. "
-                    + "This warning ends when they would have expired.",
+            Warning = whole.Length < generations.Count || generations.Any(one => one.IsDamaged)
+                ? $"{bucket.Address} has lost objects, so some earlier times can't be restored. Remove what deletes them, such "
+                    + "as a lifecycle rule. This warning ends when they would have expired."
+                : WarningOf(audit) ?? WarningOf(service.WithoutBackups),
         };
-        var news = new GetCommitPosition { Status = status, History = history, Keep = options.KeepOf(header ?? new()) };
+        var keep = options.KeepOf(header ?? new SegmentHeader());
+        var news = new GetCommitPosition { Status = status, History = history, UnchangedAt = state.UnchangedAt, Keep = keep };
         _ = service.First.PollAsync(news, _ => true, stop);
     }
+
+    private static string? WarningOf(IReadOnlyList<NodeId> nodes) => nodes.Count == 0 ? null
+        : $"{string.Join(" and ", nodes)} could not take over the backups. Give all nodes the same release and address.";
 
     /// <summary>The service that came second must move.</summary>
     private string? WarningOf(ArchiveAudit? audit) =>

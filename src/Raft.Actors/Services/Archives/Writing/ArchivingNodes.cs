@@ -16,14 +16,16 @@ internal sealed class ArchivingNodes(NodeId self, IArchivedGroup first)
 
     public IArchivedGroup First => Guard(first);
 
+    public IReadOnlyList<NodeId> Unready => [.. first.Nodes.Where(node => !_ready.GetValueOrDefault(node, true))];
+
     public IArchivedGroup Guard(IArchivedGroup group) => new Guarded(group, this);
 
     private async Task RequireAsync(NodeId node, TimeSpan timeout, CancellationToken stop)
     {
-        if (node == self || _ready.ContainsKey(node)) return;
+        if (node == self || _ready.GetValueOrDefault(node)) return;
         var status = await first.AskAsync<NodeStatus>(node, GetStatus.Instance, timeout, stop).ConfigureAwait(false);
+        _ready[node] = status.Backup is not null;
         if (status.Backup is null) throw new NoAnswerException($"{node} runs an earlier release, or has no backup address.");
-        _ready[node] = true;
     }
 
     private sealed class Guarded(IArchivedGroup group, ArchivingNodes nodes) : IArchivedGroup
@@ -40,7 +42,9 @@ internal sealed class ArchivingNodes(NodeId self, IArchivedGroup first)
             await nodes.RequireAsync(node, timeout, stop).ConfigureAwait(false);
             try
             {
-                return await group.AskAsync<T>(node, message, timeout, stop).ConfigureAwait(false);
+                var answer = await group.AskAsync<T>(node, message, timeout, stop).ConfigureAwait(false);
+                if (answer is CommitPosition { IsArchived: false }) nodes._ready[node] = false;
+                return answer;
             }
             catch (NoAnswerException)
             {

@@ -26,6 +26,9 @@ internal interface IArchivedService
     /// <summary>The stored groups that <see cref="ListAsync"/> leaves out.</summary>
     IReadOnlyList<GroupId> LeftOut => [];
 
+    /// <summary>The members of the first group that have answered without a backup address.</summary>
+    IReadOnlyList<NodeId> WithoutBackups => [];
+
     /// <summary>Returns a random number that is not negative.</summary>
     long NewTag();
 

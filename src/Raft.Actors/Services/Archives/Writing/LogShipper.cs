@@ -26,6 +26,9 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
 
     private SegmentDraft Draft => _draft!;
 
+    private bool NeedsLost => _loss?.Of.History.Number == state.End!.History.Number
+        && Draft.Header.BaseSets().Any(set => set.Generation <= _loss.Of.Header.Number);
+
     /// <summary>Waits for the next cut, and uploads what is due.</summary>
     public async Task StepAsync(CancellationToken stop)
     {
@@ -77,10 +80,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
             (state.Restorable, state.Failing, state.Audit, _loss) = (null, 0, null, null);
             state.Bases.Clear();
             if (state.End is not null)
-            {
-                state.UnchangedAt = null;
                 service.Log.Warning("Backups have moved to history {History} at {Address}.", end.History.Number, bucket.Address);
-            }
         }
 
         (state.End, _draft, _seen) = (end, new SegmentDraft(header), TimeSpan.MinValue);
@@ -99,9 +99,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         var clusters = Draft.Header.Groups.ToDictionary(group => group.Id, group => group.Cluster);
         var recovered = cut.Groups
             .FirstOrDefault(one => clusters.TryGetValue(one.Id, out var id) && id != one.Leader.Cluster.Value);
-        var needsLost = _loss?.Of.History.Number == state.End!.History.Number
-            && Draft.Header.BaseSets().Any(set => set.Generation <= _loss.Of.Header.Number);
-        return needsLost ? $"the object {_loss!.Lost} is missing or has changed"
+        return NeedsLost ? $"the object {_loss!.Lost} is missing or has changed"
             : recovered is not null ? $"group {recovered.Id} was recovered"
             : Draft.Header.Current is not null && Draft.IsFarAheadOf(cut) ? "the clock is far behind its newest point"
             : Draft.HasWaitedTooLong && Draft.Header.BaseSets().Any(set => set.Generation == state.Failing)
@@ -118,6 +116,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     {
         if (Draft.Header.Number > 1)
             service.Log.Warning("The archive at {Address} has a gap, because {Reason}. New bases follow.", bucket.Address, why);
+        if (NeedsLost && Draft.Header.Current is not null) Draft.Header.Generations[^1].IsDamaged = true;
         Draft.BeginAfterGap(cut);
     }
 
@@ -163,7 +162,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
     private async Task<bool> SaveAsync(CancellationToken stop)
     {
         (var draft, var history, _draft) = (Draft, state.End!.History, null);
-        var (restorable, header) = (draft.Seal(unchangedAt: state.Restorable?.Date ?? state.UnchangedAt), draft.Header);
+        var (restorable, header) = (draft.Seal(state.UnchangedAt), draft.Header);
         header.Keep = (long?)options.NamedKeep?.TotalMilliseconds ?? header.Keep;
         await AddProofAsync(draft, stop).ConfigureAwait(false);
         if (state.Audit is { Lost: null, Of: { Header.Current: { } intact } of } && of.History.Mark.Equals(history.Mark)
@@ -175,7 +174,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         if (header.Current is not null && header.Generations[^1].FirstSegment == header.Number)
             service.Log.Info(
                 header.Current.Inherits()
-                    ? "The backups at {Address} go on from the restored point, and can be restored."
+                    ? "The backups at {Address} build on the restored point until they have bases."
                     : "New bases at {Address} were read back, and can be restored.",
                 bucket.Address);
         (state.End, _draft, _savedAt) = (new ArchiveEnd(history, header), new SegmentDraft(header), _seen);

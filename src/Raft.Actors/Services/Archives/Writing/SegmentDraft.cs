@@ -18,9 +18,6 @@ internal sealed class SegmentDraft
     /// <summary>So many generations stay whatever their age, so that a wrong clock can't leave only the newest.</summary>
     private const int MinGenerations = 2;
 
-    /// <summary>Dates keep rising while a clock is up to so many milliseconds behind the newest point.</summary>
-    private const long MaxClockError = 60_000;
-
     /// <summary>So many segments without a point wait for bases that keep failing.</summary>
     private const int MaxWaitingSegments = 256;
 
@@ -74,7 +71,9 @@ internal sealed class SegmentDraft
 
     private long NewestDate => Header.Generations.LastOrDefault(one => one.LastSegment > 0)?.To ?? 0;
 
-    public bool IsFarAheadOf(ServiceCut cut) => NewestDate - cut.Date.ToUnixTimeMilliseconds() > MaxClockError;
+    /// <summary>Dates keep rising while a clock is less far behind the newest point.</summary>
+    public bool IsFarAheadOf(ServiceCut cut) =>
+        NewestDate - cut.Date.ToUnixTimeMilliseconds() > SegmentHeaders.MaxUnknown.TotalMilliseconds;
 
     /// <summary>Whether nothing has changed since the newest point, and the last cut is so much later.</summary>
     public bool IsIdleFor(TimeSpan time) => Header is { IsBehind: false, Current: not null } && Cuts is [.., var last]

@@ -15,7 +15,13 @@ internal static partial class Samples
         [
             new RestoreContinued(new LogIndex(900), new Term(80)),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7) { Origin = new(history, Segment: 4, Date: 9) },
-            earlier.OfType<GetCommitPosition>().First() with { History = history, Keep = Second, Status = backup },
+            earlier.OfType<GetCommitPosition>().First() with
+            {
+                History = history,
+                Keep = Second,
+                Status = backup,
+                UnchangedAt = DateTimeOffset.UnixEpoch + Second,
+            },
             status with { Backup = backup },
             earlier.OfType<CommitPosition>().First() with { RestorableAge = 3 * Second },
             .. earlier,

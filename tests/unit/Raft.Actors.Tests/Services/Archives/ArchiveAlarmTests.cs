@@ -1,3 +1,4 @@
+using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Archives.Writing;
 using Xunit;
@@ -29,7 +30,7 @@ public sealed class ArchiveAlarmTests
 
         var follower = new FakeService(other, "a") { Leader = leader }.Start();
 
-        Assert.Contains("lacks the leader's history 1", follower.Process.Warning, StringComparison.Ordinal);
+        Assert.Contains("n1 does not see them", follower.Process.Warning, StringComparison.Ordinal);
         Assert.Empty(other.Objects);
     }
 
@@ -67,8 +68,21 @@ public sealed class ArchiveAlarmTests
         service.Write("b");
         _storage.Run(seconds: 70);
 
-        Assert.Contains("has lost earlier bases", service.Status!.Warning, StringComparison.Ordinal);
+        Assert.Contains("has lost objects", service.Status!.Warning, StringComparison.Ordinal);
         Assert.True(service.Status.Oldest > lostAt);
+    }
+
+    [Fact]
+    public async Task A_lost_segment_stays_an_alarm_and_a_verification_says_that_the_newest_point_is_whole()
+    {
+        var service = new FakeService(_storage, "a").Start().Write("b").Write("c");
+
+        _storage.Objects.Remove(_storage.NamesIn(ObjectNames.Log(1))[1]);
+        _storage.Run(seconds: 70);
+
+        Assert.Contains("has lost objects", service.Status!.Warning, StringComparison.Ordinal);
+        var failure = await Assert.ThrowsAsync<InvalidDataException>(() => RaftArchive.VerifyAsync(new() { Store = _storage }));
+        Assert.StartsWith("The newest point can be restored", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

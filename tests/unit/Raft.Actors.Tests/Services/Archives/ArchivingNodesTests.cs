@@ -10,14 +10,15 @@ public sealed class ArchivingNodesTests
     public async Task A_node_of_an_earlier_release_gets_no_unknown_message_and_after_a_rollback_only_one()
     {
         var other = new FakeService(new FakeStorage(), "a") { IsOld = true };
-        var group = new ArchivingNodes(new NodeId("n2"), other).First;
-        Task<CommitPosition?> AskAsync() => group.TryAskAsync<CommitPosition>(other.Self, new GetCommitPosition(), default);
+        var nodes = new ArchivingNodes(new NodeId("n2"), other);
+        Task<CommitPosition?> AskAsync() => nodes.First.TryAskAsync<CommitPosition>(other.Self, new GetCommitPosition(), default);
 
         Assert.Null(await AskAsync());
-        Assert.Equal(0, other.UnknownMessages);
+        Assert.Equal((0, other.Self), (other.UnknownMessages, nodes.Unready.Single()));
 
         other.IsOld = false;
         Assert.NotNull(await AskAsync());
+        Assert.Empty(nodes.Unready);
 
         other.IsOld = true;
         await AskAsync();

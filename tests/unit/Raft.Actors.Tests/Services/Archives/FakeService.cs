@@ -97,7 +97,7 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         {
             await PauseAsync(TimeSpan.Zero, default).ConfigureAwait(false);
             var bucket = storage.BucketOf(Options.Key, Options.OldKey);
-            Process.News = Leader?.Process.News;
+            Process.News ??= Leader?.Process.News;
             _ = new ArchiveWatch(this, bucket, Options, Memory).RunAsync(default);
             if (Leader is null) await (Archiver = new(this, bucket, Options)).RunAsync(default).ConfigureAwait(false);
         }

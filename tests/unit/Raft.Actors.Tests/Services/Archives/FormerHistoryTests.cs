@@ -89,6 +89,18 @@ public sealed class FormerHistoryTests
     }
 
     [Fact]
+    public async Task A_restore_does_not_go_back_by_itself_to_a_history_whose_successor_has_no_point()
+    {
+        new FakeService(_storage, "aX").Start().Kill();
+        _storage.Refused = ObjectNames.Bases(2);
+
+        new FakeService(_storage, "a") { Cluster = new("from-a-file"), Offset = 1000, Dropped = 1 }.Start().Write("b").Kill();
+
+        Assert.EndsWith("with --history 1.", await _storage.RefusalAsync(), StringComparison.Ordinal);
+        Assert.Equal("aX", await _storage.RestoreAsync(history: 1));
+    }
+
+    [Fact]
     public async Task A_service_that_has_lost_its_setting_keeps_its_backups_as_long_as_before()
     {
         new FakeService(_storage, "a") { Options = { Keep = TimeSpan.FromDays(90) } }.Start().Kill();

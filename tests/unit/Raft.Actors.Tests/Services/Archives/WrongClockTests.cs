@@ -45,6 +45,25 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public async Task A_leader_with_the_right_time_does_not_continue_the_dates_of_one_that_was_40_s_ahead()
+    {
+        FakeService Succeed(FakeService former, string letter, int error)
+        {
+            former.Kill();
+            var next = new FakeService(_storage, former.Letters) { Pace = former.Pace, ClockError = TimeSpan.FromSeconds(error) };
+            next.Process.News = former.Process.News;
+            return next.Start().Write(letter);
+        }
+
+        var fast = Succeed(_service.Start(), "b", error: 40);
+        var afterwards = Succeed(fast, "c", error: 0).UtcNow;
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(at: afterwards));
+        Assert.Contains("--span 2", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("abc", await _storage.RestoreAsync(at: afterwards, span: 2));
+    }
+
+    [Fact]
     public void A_leader_that_finds_a_gap_takes_no_age_from_a_date()
     {
         _service.Start().Kill();
