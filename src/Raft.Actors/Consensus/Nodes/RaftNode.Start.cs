@@ -115,7 +115,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void ApplyRecovered()
     {
-        _handlers.Forgotten.Reapply();
+        _state.CommitIndex = _handlers.Forgotten.Reapply();
 
         // The end of a journal can be lost, and with it entries that an event before them calls committed.
         Commit(LogIndex.Min(_state.CommittedOnDisk, _log.LastIndex), []);
@@ -151,7 +151,7 @@ internal sealed partial class RaftNode
     private void BeginNewCluster()
     {
         Become(SavingState);
-        _handlers.Forgotten.Reapply();
+        _state.CommitIndex = _handlers.Forgotten.Reapply();
         _handlers.NewCluster.Begin();
     }
 

@@ -10,7 +10,7 @@ namespace Raft.Actors.Snapshots;
 /// Applies the committed entries that only the journal has after a start: those for which the log has no memory, and those of
 /// earlier histories in a restore (docs/design/archive.md).
 /// </summary>
-internal sealed class ForgottenEntries(RaftState state, StateMachineLink machine, NodeSnapshots snapshots, SignedLog? signed)
+internal sealed class ForgottenEntries(IRaftState state, StateMachineLink machine, NodeSnapshots snapshots, SignedLog? signed)
 {
     private readonly Queue<(Part Entries, LogPoint Next)> _earlier = new();
 
@@ -25,29 +25,31 @@ internal sealed class ForgottenEntries(RaftState state, StateMachineLink machine
         log.Forget(maxBytes: 0, log.LastIndex);
         _earlier.Enqueue((OfLog, next));
         log.Restart(next);
-        state.CommittedOnDisk = next.Index;
     }
 
-    public void Reapply()
+    /// <returns>The last entry that the state machine then has, which is committed.</returns>
+    public LogIndex Reapply()
     {
+        var reached = state.CommitIndex;
         while (_earlier.TryDequeue(out var history))
         {
             // A snapshot or a state store may have the history already.
-            if (history.Next.Index <= state.CommitIndex) continue;
-            Reapply(history.Entries);
+            if (history.Next.Index <= reached) continue;
+            Reapply(reached, history.Entries);
             machine.Renumber(history.Next);
-            state.CommitIndex = history.Next.Index;
+            reached = history.Next.Index;
         }
 
-        if (state.Log.InMemoryAfter.Index > state.CommitIndex) Reapply(OfLog);
+        if (state.Log.InMemoryAfter.Index <= reached) return reached;
+        Reapply(reached, OfLog);
+        return state.Log.InMemoryAfter.Index;
     }
 
-    private void Reapply(Part part)
+    private void Reapply(LogIndex after, Part part)
     {
-        if (part.Last <= state.CommitIndex) return;
+        if (part.Last <= after) return;
         Action<IReadOnlyList<LogEntry>> count = snapshots.Count;
-        machine.Reapply(state.CommitIndex.Next(), part.Last, part.TermAt, signed?.Verifying(part.HashAt, count) ?? count);
-        state.CommitIndex = part.Last;
+        machine.Reapply(after.Next(), part.Last, part.TermAt, signed?.Verifying(part.HashAt, count) ?? count);
     }
 
     private sealed record Part(LogIndex Last, Func<LogIndex, Term?> TermAt, Func<LogIndex, Digest?> HashAt);

@@ -5,7 +5,7 @@ namespace Raft.Actors.Configuration;
 /// <summary>The rules that a service's settings and the variables of <c>raft node</c> share for automatic backups.</summary>
 internal static partial class BackupText
 {
-    public const string DurationRule = "a duration from 1s to 36500d with the unit s, min, h or d, such as 30min or 90d";
+    public const string DurationRule = "a duration with a unit (s, min, h or d) from 1s to 36500d, such as 30min or 90d";
 
     /// <summary>Reads a duration.</summary>
     /// <exception cref="FormatException">The text breaks <see cref="DurationRule"/>.</exception>

@@ -93,7 +93,7 @@ internal static class ActorsArrows
             "Protocol", "Dispatching", "Configuration", "Telemetry", "Watching", "StateMachines", "Tables", "Execution",
             "Clients",
         ]),
-        ("Archives", [.. Pure, "Configuration", "Serialization", "Storage", "Clients", "Backups", "Groups"]),
+        ("Archives", [.. Pure, "Formatting", "Configuration", "Serialization", "Storage", "Clients", "Backups", "Groups"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
         [

@@ -93,7 +93,8 @@ public sealed class BackupsCommandTests : IDisposable
             var status = await Eventually.GetAsync(
                 () => http.GetStringAsync("api/status"), text => JsonNode.Parse(text)!["backup"]!["oldest"] is not null);
             Assert.DoesNotContain(Key, status, StringComparison.Ordinal);
-            Assert.Contains("raft_backup_age_seconds{", await http.GetStringAsync("metrics"), StringComparison.Ordinal);
+            var metrics = await http.GetStringAsync("metrics");
+            Assert.All(["raft_backup_age_seconds{", "raft_backup_alarm{"], name => Assert.Contains(name, metrics));
         }
 
         await CommandLine.ExpectAsync(ExitCode.Failed, ["backups", Address]);

@@ -28,7 +28,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     private const string Divergence = "raft_divergence_index";
 
     /// <summary>These nodes have no backups; <see cref="Commands.BackupsCommandTests"/> has one that does.</summary>
-    private const string BackupAge = "raft_backup_age_seconds";
+    private const string BackupAge = "raft_backup_age_seconds", BackupAlarm = "raft_backup_alarm";
 
     [Fact]
     public async Task The_leader_has_every_metric_that_is_documented_and_no_other()
@@ -39,7 +39,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
             .Where(row => !row.Groups["name"].Value.StartsWith(Snapshots, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Actors, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Certificates, StringComparison.Ordinal))
-            .Where(row => row.Groups["name"].Value is not (Divergence or BackupAge))
+            .Where(row => row.Groups["name"].Value is not (Divergence or BackupAge or BackupAlarm))
             .ToDictionary(row => row.Groups["name"].Value, row => row.Groups["kind"].Value);
 
         Assert.NotEmpty(documented);
