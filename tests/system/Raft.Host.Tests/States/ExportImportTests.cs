@@ -25,7 +25,8 @@ public sealed class ExportImportTests(OrderService service) : IDisposable
     {
         await service.PlaceAsync("e1", "Zoë\t😀", 1, "one\ntwo", new string('ü', 20_000));
         await service.PlaceAsync("e2", null, 2);
-        Assert.Equal($"{Orders} holds 2 actors, without reminders or messages.\n", await DoAsync("export", Orders, "--prefix", "e"));
+        Assert.Equal(
+            $"{Orders} holds 2 actors, without reminders or messages.\n", await DoAsync("export", Orders, "--prefix", "e"));
         await service.PlaceAsync("e1", "bob", 3, "later");
 
         Assert.Matches("^2 actors: 0 stored, 2 skipped", await DoAsync("import", Orders));
