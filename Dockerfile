@@ -4,9 +4,9 @@
 #   docker build --target lighthouse -t raft-lighthouse .
 
 # ./dev images pins the base images by digest, and sets the version and the commit.
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
-ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:10.0
-ARG RUNTIME=mcr.microsoft.com/dotnet/runtime:10.0
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
+ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:11.0
+ARG RUNTIME=mcr.microsoft.com/dotnet/runtime:11.0
 ARG VERSION=0.1.0-alpha.0
 ARG REVISION
 

@@ -116,7 +116,6 @@ internal sealed class PostgresDatabase
         var connection = new NpgsqlConnection(new NpgsqlConnectionStringBuilder(ConnectionString)
         {
             Pooling = false,
-            Multiplexing = false,
             Enlist = false,
             CommandTimeout = (int)CommandTimeout.TotalSeconds,
             Timeout = (int)CommandTimeout.TotalSeconds,
@@ -157,7 +156,7 @@ internal sealed class PostgresDatabase
     public void RequireOwnSessions()
     {
         const string Session = "SELECT pg_backend_pid()";
-        var unpooled = new NpgsqlConnectionStringBuilder(ConnectionString) { Pooling = false, Multiplexing = false };
+        var unpooled = new NpgsqlConnectionStringBuilder(ConnectionString) { Pooling = false };
         using var first = new NpgsqlConnection(unpooled.ConnectionString).Opened();
         var own = first.Scalar(Session);
 

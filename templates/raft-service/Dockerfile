@@ -1,5 +1,5 @@
 # Run "dotnet publish Service --os linux -o publish" first: your machine knows your package sources, and a container does not.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 WORKDIR /app
 COPY publish .
 RUN mkdir -p /data /certs/n1 /certs/n2 /certs/n3 && chown -R $APP_UID /data /certs

@@ -79,8 +79,10 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
     /// <summary>A stream of events, or a wait for a lock, ends when its token is revoked or expires.</summary>
     private async Task WatchAsync(HttpContext context, string secret, Task ended)
     {
-        while (await Task.WhenAny(ended, Task.Delay(TokenCache.MaxAge)).ConfigureAwait(false) != ended)
+        while (true)
         {
+            await ended.WaitAsync(TokenCache.MaxAge).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCompleted) return;
             if (!await IsValidAsync(secret).ConfigureAwait(false)) context.Abort();
         }
     }

@@ -123,7 +123,10 @@ internal static class ApiDocument
     {
         Description = document.Body,
         Required = true,
-        Content = new Dictionary<string, OpenApiMediaType> { [type] = new() { Schema = schema, Example = document.BodyExample } },
+        Content = new Dictionary<string, IOpenApiMediaType>
+        {
+            [type] = new OpenApiMediaType { Schema = schema, Example = document.BodyExample },
+        },
     };
 
     private static void Describe(OpenApiResponse response, string status, RouteDocument document)
@@ -138,12 +141,13 @@ internal static class ApiDocument
         };
         if (!IsGood(code))
         {
-            if (response.Content?.TryGetValue(Problem, out var body) == true) body.Example = ExampleOf(document, code);
+            if (response.Content?.TryGetValue(Problem, out var body) == true)
+                ((OpenApiMediaType)body).Example = ExampleOf(document, code);
             return;
         }
 
         response.Headers = document.Headers.ToDictionary(h => h.Key, IOpenApiHeader (h) => h.Value);
-        foreach (var (type, media) in response.Content ?? new Dictionary<string, OpenApiMediaType>())
+        foreach (var (type, media) in response.Content?.Select(one => (one.Key, (OpenApiMediaType)one.Value)) ?? [])
         {
             media.Example = JsonSerializer.SerializeToNode(document.Example, JsonSerializerOptions.Web);
             if (type == Binary) media.Schema = Bytes();

@@ -75,7 +75,7 @@ internal static class ActorSystems
     /// <param name="extra">Additional time, for the work of its leaders.</param>
     public static async Task StopAsync(ActorSystem system, TimeSpan extra = default)
     {
-        var stopped = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        await Task.WhenAny(stopped, Task.Delay(StopTimeout + extra)).ConfigureAwait(false);
+        Task stopped = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await stopped.WaitAsync(StopTimeout + extra).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

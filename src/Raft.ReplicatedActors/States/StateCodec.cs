@@ -210,7 +210,7 @@ internal sealed class StateCodec : IStateCodec
         var outer = UnknownNames.Exchange(null);
         try
         {
-            return JsonSerializer.Deserialize(bytes, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)))!;
+            return JsonSerializer.Deserialize(bytes, options.GetTypeInfo<T>())!;
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
@@ -222,5 +222,5 @@ internal sealed class StateCodec : IStateCodec
         }
     }
 
-    private JsonTypeInfo<T> Contract<T>() => (JsonTypeInfo<T>)_json!.Writing.GetTypeInfo(typeof(T));
+    private JsonTypeInfo<T> Contract<T>() => _json!.Writing.GetTypeInfo<T>();
 }

@@ -6,8 +6,8 @@ unset "${!RAFT_@}" "${!OTEL_@}"
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 NuGetAudit=false
 
 readonly builds=${RELEASE_BUILDS:-${XDG_CACHE_HOME:-$HOME/.cache}/raft-releases}
-readonly raft_dll=src/Raft.Host/bin/Release/net10.0/raft.dll
-readonly lighthouse_dll=src/Raft.Lighthouse/bin/Release/net10.0/raft-lighthouse.dll
+readonly raft_dll=src/Raft.Host/bin/Release/net11.0/raft.dll
+readonly lighthouse_dll=src/Raft.Lighthouse/bin/Release/net11.0/raft-lighthouse.dll
 work=$(mktemp -d)
 declare -A processes=()
 trap 'stop_all; rm -rf "$work"' EXIT

@@ -85,7 +85,7 @@ public sealed class PackageAssetsTests
     {
         var assets = AssetsOf(library);
         return
-            from package in assets["targets"]!["net10.0"]!.AsObject()
+            from package in assets["targets"]!["net11.0"]!.AsObject()
             where $"{package.Value!["type"]}" == "package"
             from file in package.Value!["compile"]?.AsObject() ?? []
             where file.Key.EndsWith(".dll", StringComparison.Ordinal)

@@ -81,7 +81,7 @@ public sealed class StorageServers : IAsyncLifetime
     private async Task StartAzuriteAsync()
     {
         var (home, program) = ($"{Tools}/azurite", $"{Tools}/azurite/node_modules/.bin/azurite-blob");
-        await InstallAsync(program, "npm", "install", "--prefix", home, "--ignore-scripts", "--no-audit", "azurite@3.35.0");
+        await InstallAsync(program, "npm", "install", "--prefix", home, "--ignore-scripts", "--no-audit", "azurite@3.38.0");
         string[] command =
         [
             program, "--blobHost", "127.0.0.1", "--blobPort", $"{_port + 8}", "--disableTelemetry", "--silent",
