@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 
 namespace Raft.ReplicatedActors;
 
@@ -9,6 +10,10 @@ internal static class MethodCode
 {
     private static readonly Dictionary<short, OpCode> Codes = typeof(OpCodes).GetFields(BindingFlags.Public | BindingFlags.Static)
         .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
+
+    /// <summary>The compiler either makes a state machine of an async method, or leaves that to the runtime.</summary>
+    public static bool IsAsync(MethodInfo method) => method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)
+        || method.MethodImplementationFlags.HasFlag(MethodImplAttributes.Async);
 
     /// <summary>Returns the instructions, without those that do nothing or only count for a coverage report.</summary>
     public static List<Instruction> Of(MethodBase? method)

@@ -70,7 +70,7 @@ internal sealed class NodeApi : IDisposable
         if (HeaderOf(answer, ApiNames.ConsistencyHeader) == ConsistencyName.Stale)
             await error.WriteLineAsync(
                 $"This value may be stale: it is the node's state at index {HeaderOf(answer, ApiNames.IndexHeader)}, and later "
-                + "writes may be missing.").ConfigureAwait(false);
+                + "writes may be missing.", CancellationToken.None).ConfigureAwait(false);
         return answer;
     }
 

@@ -112,7 +112,8 @@ internal static class RaftCommandLine
         var parsed = root.Parse(args is ["help", ..] ? [.. args.Skip(1), "--help"] : args, Literally);
         var errors = UsageErrors.Of(parsed);
         if (errors.Count == 0) return await InvokeAsync(parsed, configuration, cancellationToken).ConfigureAwait(false);
-        foreach (var line in errors) await configuration.Error.WriteLineAsync(Readable.Printable(line)).ConfigureAwait(false);
+        foreach (var line in errors)
+            await configuration.Error.WriteLineAsync(Readable.Printable(line), CancellationToken.None).ConfigureAwait(false);
         return ExitCode.BadUsage;
     }
 
@@ -129,17 +130,19 @@ internal static class RaftCommandLine
         }
         catch (StartupException e)
         {
-            await configuration.Error.WriteLineAsync($"raft: {AsSet(e.Message)}").ConfigureAwait(false);
+            await configuration.Error.WriteLineAsync($"raft: {AsSet(e.Message)}", CancellationToken.None).ConfigureAwait(false);
             return e is BadVariableException or AddressException ? ExitCode.BadUsage : ExitCode.Failed;
         }
         catch (RaftConfigurationException e)
         {
-            await configuration.Error.WriteLineAsync($"raft: {AsSet(RaftKeys.NameVariables(e.Message))}").ConfigureAwait(false);
+            await configuration.Error.WriteLineAsync(
+                $"raft: {AsSet(RaftKeys.NameVariables(e.Message))}", CancellationToken.None).ConfigureAwait(false);
             return ExitCode.BadUsage;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            await configuration.Error.WriteLineAsync($"raft: {UnexpectedFailure.Describe(e)}").ConfigureAwait(false);
+            await configuration.Error.WriteLineAsync(
+                $"raft: {UnexpectedFailure.Describe(e)}", CancellationToken.None).ConfigureAwait(false);
             return ExitCode.Failed;
         }
     }

@@ -12,6 +12,8 @@ internal static class ServedDocument
     /// <summary>Describes the API as a whole and its base path.</summary>
     public static void Configure(OpenApiOptions document, ApiOptions options)
     {
+        // Few generators of clients read 3.2, which is the default.
+        document.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         document.AddDocumentTransformer((made, _, _) =>
         {
             made.Info.Title = options.Title;

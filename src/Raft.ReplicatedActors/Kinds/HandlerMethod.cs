@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -72,7 +71,7 @@ internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = nu
     /// <param name="isCommand">Whether that is a command.</param>
     public string? ProblemFor(Type result, bool isCommand) =>
         Result != result ? $"returns {Result.Name}, but the message says {result.Name}"
-        : !ReturnsTask && method.IsDefined(typeof(AsyncStateMachineAttribute))
+        : !ReturnsTask && MethodCode.IsAsync(method)
             ? "is async void, so nobody can wait for it: return Task"
         : _others.Distinct().Count(type => type == typeof(ActorContext) || type == typeof(CancellationToken)) != _others.Length
             ? "may have only the message, an ActorContext and a CancellationToken as parameters"

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Raft.Actors.Protocol;
 
 namespace Raft.ReplicatedActors.Typed;
@@ -77,7 +76,7 @@ public abstract class ActorProxy : IActor
     /// <exception cref="ActorDefinitionException">It is asynchronous.</exception>
     internal void RequireOneCall(Delegate call)
     {
-        if (AreAsync.GetOrAdd(call.Method, static method => method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)))
+        if (AreAsync.GetOrAdd(call.Method, MethodCode.IsAsync))
             throw new ActorDefinitionException(
                 $"The function must only call one method of {Interface.Type.Name}: remove async and await, and use one "
                 + "function for each call.");

@@ -53,7 +53,7 @@ command.SetAction(async (parsed, cancellationToken) =>
     if (parsed.GetValue(lease))
         return await new LeaseFaults(new FaultNetwork(parsed.GetValue(network)!), http, parsed.GetValue(data)!)
             .RunAsync(parsed.GetValue(only), parsed.GetValue(rounds), cancellationToken) ? 0 : 1;
-    await Console.Error.WriteLineAsync($"seed {parsed.GetValue(seed)}, data in {parsed.GetValue(data)}");
+    await Console.Error.WriteLineAsync($"seed {parsed.GetValue(seed)}, data in {parsed.GetValue(data)}", CancellationToken.None);
     var run = new RowRun(
         new FaultNetwork(parsed.GetValue(network)!), http, parsed.GetValue(data)!, parsed.GetValue(seed),
         parsed.GetValue(service));

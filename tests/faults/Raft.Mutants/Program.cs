@@ -55,7 +55,7 @@ command.SetAction(async (parsed, _) =>
     }
     catch (Exception e) when (e is MutantsException or TrialException)
     {
-        await Console.Error.WriteLineAsync(e.Message);
+        await Console.Error.WriteLineAsync(e.Message, CancellationToken.None);
         Console.WriteLine("0 passed, 1 failed");
         return 1;
     }

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Raft.Browser.Tests.Cluster;

@@ -25,7 +25,7 @@ internal static class StatusCommand
         {
             var json = call.Api.Parse<JsonObject>(await nodeText.ConfigureAwait(false));
             json["cluster"] = call.Api.Parse<JsonObject>(await clusterText.ConfigureAwait(false));
-            await call.Out.WriteLineAsync(json.ToJsonString(NodeApi.Json)).ConfigureAwait(false);
+            await call.Out.WriteLineAsync(json.ToJsonString(NodeApi.Json), CancellationToken.None).ConfigureAwait(false);
             return;
         }
 

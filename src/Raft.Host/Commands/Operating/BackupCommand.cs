@@ -110,7 +110,8 @@ internal static class BackupCommand
             .ConfigureAwait(false);
 
         if (NodeApi.HeaderOf(answer, ApiNames.ConsistencyHeader) is null or ConsistencyName.Stale)
-            await call.Error.WriteLineAsync("No leader has confirmed this backup, so it may lack acknowledged writes.")
+            await call.Error.WriteLineAsync(
+                "No leader has confirmed this backup, so it may lack acknowledged writes.", CancellationToken.None)
                 .ConfigureAwait(false);
         var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         await using var file = PrivateFiles.Create(path);

@@ -53,14 +53,14 @@ internal static class BackupsCommand
                 RequireAge(newest, parsed.GetValue(maxAge) is { } age ? BackupText.Duration(age) : null);
                 await console.Output.WriteLineAsync(parsed.GetValue(json)
                     ? JsonSerializer.Serialize(new { newest = BackupsText.Time(newest) }, NodeApi.Json)
-                    : $"The backups pass the check. Their newest point is {BackupsText.Time(newest)}.");
+                    : $"The backups pass the check. Their newest point is {BackupsText.Time(newest)}.", CancellationToken.None);
                 return ExitCode.Done;
             }
 
             var all = await progress.GetAsync(
                 "Listing the backups", () => TryAsync("can't be listed", () => RaftArchive.ListAsync(options, stop)));
             BackupHistory[] histories = [.. all.Where(one => one.Number == (only ?? one.Number))];
-            if (parsed.GetValue(json)) await console.Output.WriteLineAsync(JsonOf(histories));
+            if (parsed.GetValue(json)) await console.Output.WriteLineAsync(JsonOf(histories), CancellationToken.None);
             else BackupsText.Write(console.Output, histories);
             var problems = histories.Where(one => one.Problem is not null).Select(one => $"history {one.Number}: {one.Problem}");
             if (string.Join(' ', problems) is { Length: > 0 } why) throw new CommandFailedException(why);

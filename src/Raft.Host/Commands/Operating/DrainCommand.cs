@@ -61,6 +61,8 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
     private async Task ConcludeAsync(string sentence, CancellationToken cancellationToken)
     {
         if (!call.IsJson) Terminal.WriteLine(call.Out, sentence, Tone.Good);
-        else await call.Out.WriteLineAsync(await call.Api.SendAsync(HttpMethod.Get, PlacementCommand.Path, cancellationToken));
+        else
+            await call.Out.WriteLineAsync(
+                await call.Api.SendAsync(HttpMethod.Get, PlacementCommand.Path, cancellationToken), CancellationToken.None);
     }
 }

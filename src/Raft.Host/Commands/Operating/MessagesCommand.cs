@@ -69,7 +69,8 @@ internal static class MessagesCommand
         var page = await call.ShowAsync<FailedMessagesAnswer>($"{Path}?{query}", MessagesText.Write, cancellationToken)
             .ConfigureAwait(false);
         if (!call.IsJson && page.Next is { } next)
-            await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Readable.Printable(next)}")
+            await call.Error.WriteLineAsync(
+                $"There are more messages. Continue with --after {Readable.Printable(next)}", CancellationToken.None)
                 .ConfigureAwait(false);
         KindsCommand.RequireWhole(page.SilentGroups);
     }
@@ -107,7 +108,8 @@ internal static class MessagesCommand
     {
         var what = order.Id is null ? $"all {order.Status} messages" : $"the message {order.Id}";
         var whose = order.Name is null ? $"every {order.Kind ?? "actor"}" : $"{order.Kind} {order.Name}";
-        await call.Error.WriteLineAsync(Readable.Printable($"This ends {what} of {whose} for good.")).ConfigureAwait(false);
+        await call.Error.WriteLineAsync(
+            Readable.Printable($"This ends {what} of {whose} for good."), CancellationToken.None).ConfigureAwait(false);
         await Confirmation.RequireAsync(Discard, call.Error, cancellationToken).ConfigureAwait(false);
     }
 

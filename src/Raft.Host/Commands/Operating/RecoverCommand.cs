@@ -164,7 +164,8 @@ internal sealed record RecoverRequest(string Folder, IReadOnlyList<NodeId> Membe
         var others = Members.Where(m => m != node).ToArray();
         RecoverText.WriteConsequences(output, groups[0], others);
         if (Abandoned.Count > 0)
-            await output.WriteLineAsync($"Lost, unless {node} has them: {string.Join(", ", Abandoned)}.").ConfigureAwait(false);
+            await output.WriteLineAsync(
+                $"Lost, unless {node} has them: {string.Join(", ", Abandoned)}.", CancellationToken.None).ConfigureAwait(false);
         if (!IsConfirmed) await Confirmation.RequireAsync(node.Value, output, cancellationToken).ConfigureAwait(false);
         return others;
     }

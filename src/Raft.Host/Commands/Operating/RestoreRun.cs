@@ -43,9 +43,10 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
             throw;
         }
 
-        if (_isOfService) await console.Output.WriteLineAsync(PlaceOfFolder());
+        if (_isOfService) await console.Output.WriteLineAsync(PlaceOfFolder(), CancellationToken.None);
         await console.Output.WriteLineAsync(
-            "A token that was revoked after the backup is valid again: check raft token list, and repeat raft token revoke.");
+            "A token that was revoked after the backup is valid again: check raft token list, and repeat raft token revoke.",
+            CancellationToken.None);
     }
 
     private string PlaceOfFolder()
@@ -122,7 +123,8 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
         target.Finish();
         point.Warnings.ForEach(Warn);
         await console.Output.WriteLineAsync(
-            $"Restored the state of {BackupsText.Time(point.Date)} (UTC) from history {point.History.Number}.");
+            $"Restored the state of {BackupsText.Time(point.Date)} (UTC) from history {point.History.Number}.",
+            CancellationToken.None);
         _cluster!.WriteDone(leader: null, former: []);
     }
 

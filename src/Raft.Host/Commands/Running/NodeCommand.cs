@@ -88,7 +88,7 @@ internal static class NodeCommand
             catch (StartupException e) when (
                 parsed.GetValue(mayBeLate) && AddressException.CauseOf(e) is { SocketErrorCode: not SocketError.AccessDenied })
             {
-                await parsed.InvocationConfiguration.Error.WriteLineAsync($"raft: {e.Message}");
+                await parsed.InvocationConfiguration.Error.WriteLineAsync($"raft: {e.Message}", CancellationToken.None);
                 return ExitCode.NotNow;
             }
         });

@@ -105,7 +105,8 @@ internal sealed class CertCommand(Variables variables)
             while (!cancellationToken.IsCancellationRequested)
             {
                 if (distributor.Update(DateTimeOffset.UtcNow))
-                    await parsed.InvocationConfiguration.Output.WriteLineAsync($"All processes have new certificates in {root}.");
+                    await parsed.InvocationConfiguration.Output.WriteLineAsync(
+                        $"All processes have new certificates in {root}.", CancellationToken.None);
                 if (!parsed.GetValue(watch)) return;
                 await Task.Delay(WatchInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -130,7 +131,8 @@ internal sealed class CertCommand(Variables variables)
 
     /// <summary>Gives a command its action, which returns what to print.</summary>
     private Command Does(Command command, Func<CertificateFolder, ParseResult, string> action) =>
-        Does(command, (folder, parsed, _) => parsed.InvocationConfiguration.Output.WriteLineAsync(action(folder, parsed)));
+        Does(command, (folder, parsed, _) => parsed.InvocationConfiguration.Output.WriteLineAsync(
+            action(folder, parsed), CancellationToken.None));
 
     private Command Does(Command command, Func<CertificateFolder, ParseResult, CancellationToken, Task> action) =>
         command.SetReportingAction(async (parsed, cancellationToken) =>

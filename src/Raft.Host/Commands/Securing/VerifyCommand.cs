@@ -57,7 +57,8 @@ internal static class VerifyCommand
         var index = new Argument<long>("INDEX") { Description = "The index that the write printed." };
         var command = new ClientCommand("receipt", "Print a receipt that a write is committed, for raft verify.", "it") { index };
         return command.WithGroupOption().Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
-            await call.Api.SendAsync(HttpMethod.Get, $"/api/receipts/{call.Parsed.GetValue(index)}", cancellationToken)));
+            await call.Api.SendAsync(HttpMethod.Get, $"/api/receipts/{call.Parsed.GetValue(index)}", cancellationToken),
+            CancellationToken.None));
     }
 
     private static async Task<string[]> VerifyAsync(

@@ -9,7 +9,7 @@ internal static class Confirmation
     /// <exception cref="CommandFailedException">The user did not.</exception>
     public static async Task RequireAsync(string name, TextWriter output, CancellationToken cancellationToken)
     {
-        await output.WriteAsync($"Type {name} to continue: ").ConfigureAwait(false);
+        await output.WriteAsync($"Type {name} to continue: ", CancellationToken.None).ConfigureAwait(false);
         await output.FlushAsync(cancellationToken).ConfigureAwait(false);
         if ((await Console.In.ReadLineAsync(cancellationToken).ConfigureAwait(false))?.Trim() != name)
             throw new CommandFailedException("nothing was changed.");

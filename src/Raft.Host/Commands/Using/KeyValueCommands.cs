@@ -62,6 +62,7 @@ internal static class KeyValueCommands
     {
         var page = await call.ShowAsync<KeyPageAnswer>(path, KeyValueText.Write, cancellationToken).ConfigureAwait(false);
         if (page.Cursor is { } cursor && !call.IsJson)
-            await call.Error.WriteLineAsync($"There are more keys. Continue with --cursor {cursor}").ConfigureAwait(false);
+            await call.Error.WriteLineAsync(
+                $"There are more keys. Continue with --cursor {cursor}", CancellationToken.None).ConfigureAwait(false);
     }
 }

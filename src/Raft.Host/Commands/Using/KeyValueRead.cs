@@ -59,7 +59,7 @@ internal static class KeyValueRead
                 Number(NodeApi.HeaderOf(answer, ApiNames.LeaseHeader)) ?? 0,
                 Number(NodeApi.HeaderOf(answer, ApiNames.TimeToLiveHeader)),
                 Number(NodeApi.HeaderOf(answer, ApiNames.RemainingHeader)));
-            await call.Out.WriteLineAsync(JsonSerializer.Serialize(json, Readable)).ConfigureAwait(false);
+            await call.Out.WriteLineAsync(JsonSerializer.Serialize(json, Readable), CancellationToken.None).ConfigureAwait(false);
             return;
         }
 

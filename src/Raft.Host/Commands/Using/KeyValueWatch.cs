@@ -66,7 +66,7 @@ internal static class KeyValueWatch
         {
             var change = api.Parse<ChangeAnswer>(item.Data);
             var line = new ChangeLine(change.Key, change.Value, change.Index, item.EventId ?? $"{change.Index}");
-            if (isJson) await console.Output.WriteLineAsync(RaftJson.Text(line)).ConfigureAwait(false);
+            if (isJson) await console.Output.WriteLineAsync(RaftJson.Text(line), CancellationToken.None).ConfigureAwait(false);
             else KeyValueText.Write(console.Output, line.Id, change);
             await console.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
         }

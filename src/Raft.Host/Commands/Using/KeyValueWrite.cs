@@ -121,7 +121,8 @@ internal static class KeyValueWrite
         await call.Out.WriteLineAsync(call.IsJson
             ? text
             : $"{Readable.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
-                + $"index {done.Index}, term {done.Term}{(done.Lease == 0 ? "" : $", lease {done.Lease}")}")
+                + $"index {done.Index}, term {done.Term}{(done.Lease == 0 ? "" : $", lease {done.Lease}")}",
+                CancellationToken.None)
             .ConfigureAwait(false);
     }
 

@@ -56,7 +56,8 @@ internal static class LeaseCommands
         {
             var (time, key) = (call.Parsed.GetValue(timeToLive)!.Value, call.Parsed.GetValue(idempotencyKey));
             var (grant, text) = await GrantAsync(call.Api, time, key, cancellationToken).ConfigureAwait(false);
-            await call.Out.WriteLineAsync(call.IsJson ? text : Readable.Number(grant.Id)).ConfigureAwait(false);
+            await call.Out.WriteLineAsync(
+                call.IsJson ? text : Readable.Number(grant.Id), CancellationToken.None).ConfigureAwait(false);
         });
     }
 
@@ -89,7 +90,8 @@ internal static class LeaseCommands
                     ?? throw new CommandFailedException($"Lease {id} has ended or never existed.");
                 await console.Output.WriteLineAsync(options.Json
                     ? RaftJson.Text(new GrantAnswer(id, (long)timeToLive.TotalMilliseconds))
-                    : $"Lease {id} is renewed for {Readable.Duration(timeToLive)}.").ConfigureAwait(false);
+                    : $"Lease {id} is renewed for {Readable.Duration(timeToLive)}.",
+                    CancellationToken.None).ConfigureAwait(false);
                 await console.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
                 if (options.Once) return ExitCode.Done;
                 var pause = timeToLive / RenewalsPerTimeToLive;
@@ -116,7 +118,8 @@ internal static class LeaseCommands
             var (lease, text) = await call.Api
                 .WriteAsync<RevokedLeaseAnswer>(HttpMethod.Delete, path, content: null, key, cancellationToken)
                 .ConfigureAwait(false);
-            await call.Out.WriteLineAsync(call.IsJson ? text : $"Lease {lease.Id} is revoked.").ConfigureAwait(false);
+            await call.Out.WriteLineAsync(
+                call.IsJson ? text : $"Lease {lease.Id} is revoked.", CancellationToken.None).ConfigureAwait(false);
         });
     }
 
@@ -130,7 +133,8 @@ internal static class LeaseCommands
             var path = $"/api/leases?{call.QueryOf(limit, after)}";
             var page = await call.ShowAsync<LeasePageAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
             if (page.Next is { } next && !call.IsJson)
-                await call.Error.WriteLineAsync($"There are more leases. Continue with --after {next}").ConfigureAwait(false);
+                await call.Error.WriteLineAsync(
+                    $"There are more leases. Continue with --after {next}", CancellationToken.None).ConfigureAwait(false);
         });
     }
 
@@ -147,7 +151,8 @@ internal static class LeaseCommands
             var path = $"{PathOf(call.Parsed.GetRequiredValue(id))}?{call.QueryOf(limit, after)}";
             var page = await call.ShowAsync<LeaseKeysAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
             if (page.Next is not null && !call.IsJson)
-                await call.Error.WriteLineAsync("There are more. Continue with --after and the last key.").ConfigureAwait(false);
+                await call.Error.WriteLineAsync(
+                    "There are more. Continue with --after and the last key.", CancellationToken.None).ConfigureAwait(false);
         });
     }
 

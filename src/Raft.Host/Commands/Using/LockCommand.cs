@@ -159,7 +159,8 @@ internal sealed class LockCommand : Command
     {
         var output = parsed.InvocationConfiguration.Output;
         var line = new HolderLine(parsed.GetRequiredValue(_name), holder is null ? null : ContenderAnswer.Of(holder));
-        await output.WriteLineAsync(parsed.GetValue(_json) ? RaftJson.Text(line) : LockText.Holder(line.Name, line.Holder))
+        await output.WriteLineAsync(
+            parsed.GetValue(_json) ? RaftJson.Text(line) : LockText.Holder(line.Name, line.Holder), CancellationToken.None)
             .ConfigureAwait(false);
         await output.FlushAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -30,6 +30,7 @@ internal static class LocksCommand
     {
         var page = await call.ShowAsync<LockPageAnswer>(path, LockText.Write, cancellationToken).ConfigureAwait(false);
         if (page.Next is not null && !call.IsJson)
-            await call.Error.WriteLineAsync("There are more. Continue with --after and the last name.").ConfigureAwait(false);
+            await call.Error.WriteLineAsync(
+                "There are more. Continue with --after and the last name.", CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -99,7 +99,7 @@ internal sealed class KeyValueHttp(HttpClient http)
 
     private static CallResult Answered(KeyValueOutput output) => new(Fate.Answered, output);
 
-    private static long Member(string json, string name) => JsonDocument.Parse(json).RootElement.GetProperty(name).GetInt64();
+    private static long Member(string json, string name) => JsonElement.Parse(json).GetProperty(name).GetInt64();
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 }

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Faults.Checks;
 using Raft.Faults.Cluster;

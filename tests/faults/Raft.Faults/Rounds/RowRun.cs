@@ -57,7 +57,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
                     .RunAsync($"{row.Fault.Name}-{number}", random, cancellationToken);
                 await _look.CheckAsync(round, cluster.Members.Nodes);
                 here.Add(round);
-                await Console.Error.WriteLineAsync(Describe(round));
+                await Console.Error.WriteLineAsync(Describe(round), CancellationToken.None);
             }
 
             foreach (var round in here)
@@ -72,7 +72,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
             e is TimeoutException or InvalidOperationException or HttpRequestException or OperationCanceledException)
         {
             row.Failures.Add($"{row.Fault.Name}-{done + here.Count + 1}: {e.Message} See {place}.");
-            await Console.Error.WriteLineAsync(row.Failures[^1]);
+            await Console.Error.WriteLineAsync(row.Failures[^1], CancellationToken.None);
             return here.Count + 1;
         }
         finally

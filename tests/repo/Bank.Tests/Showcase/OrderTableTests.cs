@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Npgsql;
 using Raft.ReplicatedActors.Projections;
 using Showcase.Shop;

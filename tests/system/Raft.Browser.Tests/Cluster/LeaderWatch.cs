@@ -40,7 +40,7 @@ internal sealed class LeaderWatch : IAsyncDisposable
         await using var stream = await _http.GetStreamAsync(new Uri(node, "api/events"), _end.Token);
         await foreach (var item in SseParser.Create(stream).EnumerateAsync(_end.Token))
         {
-            if (item.EventType == "transition") Note(JsonDocument.Parse(item.Data).RootElement);
+            if (item.EventType == "transition") Note(JsonElement.Parse(item.Data));
         }
     }
 

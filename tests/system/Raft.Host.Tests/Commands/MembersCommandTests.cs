@@ -123,7 +123,7 @@ public sealed class MembersCommandTests
 
         var run = await CommandLine.DoAsync(node, "members", "remove", "n1", "--json");
 
-        Assert.Equal("n2", JsonDocument.Parse(run.Output).RootElement.GetProperty("leaderId").GetString());
+        Assert.Equal("n2", JsonElement.Parse(run.Output).GetProperty("leaderId").GetString());
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Raft.Actors.Doctor;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;

@@ -123,11 +123,11 @@ public sealed class ApiDocumentTests(SharedNode shared) : IClassFixture<SharedNo
         $"/{route.RoutePattern.RawText!.Trim('/').Replace("{**", "{", StringComparison.Ordinal)}";
 
     private static IEnumerable<(string Where, string Type, OpenApiMediaType Media)> MediaOf(ReadOperation operation) =>
-        (operation.Said.RequestBody?.Content ?? new Dictionary<string, OpenApiMediaType>())
+        (operation.Said.RequestBody?.Content ?? new Dictionary<string, IOpenApiMediaType>())
             .Where(c => !IsEmptyObject(c.Value.Schema))
             .Select(c => ($"{operation} body", c.Key, c.Value))
             .Concat(operation.Said.Responses!.SelectMany(
-                r => r.Value.Content ?? new Dictionary<string, OpenApiMediaType>(),
+                r => r.Value.Content ?? new Dictionary<string, IOpenApiMediaType>(),
                 (r, c) => ($"{operation} {r.Key}", c.Key, c.Value)));
 
     /// <summary>An empty body needs no example.</summary>

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Client;
@@ -95,7 +94,7 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         Assert.Matches("^NAME GROUP +BYTES\nzoe  bank-[01] +39\n$", accounts.Output);
         Assert.Matches("^Account zoe: 39 bytes, group bank-[01] at index [0-9]+, version 1\n{\n  \"Balance\": 3", account.Output);
         Assert.Matches("(?m)^reminder interest in 24 h$", account.Output);
-        Assert.Equal("zoe", JsonDocument.Parse(json.Output).RootElement.GetProperty("name").GetString());
+        Assert.Equal("zoe", JsonElement.Parse(json.Output).GetProperty("name").GetString());
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class LogTests
 
     private static List<JsonElement> Lines(RaftProcess raft) =>
     [
-        .. raft.Output.Split('\n').Where(line => line.StartsWith('{')).Select(line => JsonDocument.Parse(line).RootElement),
+        .. raft.Output.Split('\n').Where(line => line.StartsWith('{')).Select(line => JsonElement.Parse(line)),
     ];
 
     private static string? PropertyOf(JsonElement line, string name) =>

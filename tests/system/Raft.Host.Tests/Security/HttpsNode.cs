@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Raft.Actors.Clients;
 using Raft.Actors.Remote.Security;
 using Raft.Host.Api;

@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;

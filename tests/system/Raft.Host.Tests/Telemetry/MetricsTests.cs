@@ -54,7 +54,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     public async Task Every_query_of_the_dashboard_names_metrics_that_there_are()
     {
         var metrics = await OfLeaderAsync();
-        var dashboard = JsonDocument.Parse(await DocumentAsync("grafana/raft-akka.json")).RootElement;
+        var dashboard = JsonElement.Parse(await DocumentAsync("grafana/raft-akka.json"));
         var queries = dashboard.GetProperty("panels").EnumerateArray()
             .Where(panel => panel.TryGetProperty("targets", out _))
             .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())

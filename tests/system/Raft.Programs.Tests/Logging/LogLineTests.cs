@@ -35,7 +35,7 @@ public sealed class LogLineTests
     public void As_JSON_it_is_one_object_with_the_templates_values()
     {
         var text = Transition.ToJson();
-        var json = JsonDocument.Parse(text).RootElement;
+        var json = JsonElement.Parse(text);
 
         Assert.DoesNotContain('\n', text);
         Assert.Equal("2026-01-01T12:00:00.5830000Z", json.GetProperty("timestamp").GetString());
@@ -51,7 +51,7 @@ public sealed class LogLineTests
     public void As_JSON_it_keeps_quotes_line_breaks_and_exceptions_in_their_strings()
     {
         var line = new LogLine(Noon, LogLevel.Error, "", "say \"no\"\n{}") { Cause = new InvalidOperationException("why") };
-        var json = JsonDocument.Parse(line.ToJson()).RootElement;
+        var json = JsonElement.Parse(line.ToJson());
 
         Assert.Equal("say \"no\"\n{}", json.GetProperty("message").GetString());
         Assert.Contains("why", json.GetProperty("exception").GetString(), StringComparison.Ordinal);
