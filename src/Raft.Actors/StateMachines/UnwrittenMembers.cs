@@ -19,11 +19,16 @@ internal sealed class UnwrittenMembers
     public static string? In(JsonTypeInfo type, object? value) =>
         new UnwrittenMembers().Find(JsonCodes.ContractIn(type, type.Type), value);
 
+    public static string OfUnion(Type union) =>
+        $"{JsonComparison.NameOf(union)} is a union, whose case JSON does not write: use a base type with [JsonDerivedType], or "
+        + "put a [JsonConverter] on the union.";
+
     private string? Find(JsonTypeInfo? type, object? value)
     {
         if (value is null || type is null or { Kind: JsonTypeInfoKind.None }) return null;
         if (type.Options.ReferenceHandler is not null && !(_visited ??= new(ReferenceEqualityComparer.Instance)).Add(value))
             return null;
+        if (type.Kind == JsonTypeInfoKind.Union) return OfUnion(type.Type);
         if (type.Kind == JsonTypeInfoKind.Object) return InObject(type, value);
         var items = JsonCodes.ContractIn(type, type.ElementType);
         var all = type.Kind == JsonTypeInfoKind.Dictionary ? (value as IDictionary)?.Values : value as IEnumerable;

@@ -123,6 +123,7 @@ public sealed class ExactCodecTests
             "A Child would arrive as a Parent",
             Loss(new Dictionary<int, Parent> { [1] = new([new Child()]) }),
             StringComparison.Ordinal);
+        Assert.StartsWith("Number is a union", Loss(new Number[] { 5L }), StringComparison.Ordinal);
         Assert.Null(Loss(new Entry { Payment = new Card("1"), Parts = [new Entry(), null] }));
     }
 
@@ -255,4 +256,6 @@ public sealed class ExactCodecTests
 
         internal sealed record Stage(int Lights);
     }
+
+    private union Number(int, long);
 }

@@ -27,6 +27,10 @@ public sealed class LostStateTests
     }
 
     [Fact]
+    public void A_union_is_refused_because_its_case_would_be_lost() =>
+        Loses<Tender>(new Card("4"), "Tender is a union", "[JsonDerivedType]");
+
+    [Fact]
     public void An_object_may_hold_only_JSON()
     {
         Keeps<object?>(null);
@@ -114,6 +118,8 @@ public sealed class LostStateTests
     }
 
     internal sealed record Holder<T>(T Value);
+
+    internal union Tender(Card, Circle);
 
     internal record Payment;
 
