@@ -4,10 +4,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 unset "${!RAFT_@}" "${!OTEL_@}"
 # Older commits treat an advisory as an error.
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 NuGetAudit=false
+# A release runs on its own .NET if that is installed, and otherwise on this one.
+export DOTNET_ROLL_FORWARD=Major
 
 readonly builds=${RELEASE_BUILDS:-${XDG_CACHE_HOME:-$HOME/.cache}/raft-releases}
-readonly raft_dll=src/Raft.Host/bin/Release/net11.0/raft.dll
-readonly lighthouse_dll=src/Raft.Lighthouse/bin/Release/net11.0/raft-lighthouse.dll
 work=$(mktemp -d)
 declare -A processes=()
 trap 'stop_all; rm -rf "$work"' EXIT
@@ -16,19 +16,27 @@ fail() { echo "$*" >&2; exit 1; }
 
 build() { dotnet build -c Release -v quiet "$@" >"$work/build.log" 2>&1 || fail "$(cat "$work/build.log")"; }
 
+# dll TREE PROJECT NAME: prints the path of a program that is built in a tree of sources.
+dll() { echo "$1/$2/bin/Release/$(sed -n 's/.*<TargetFramework>\(.*\)<.*/\1/p' "$1/Directory.Build.props")/$3.dll"; }
+raft_dll() { dll "$1" src/Raft.Host raft; }
+lighthouse_dll() { dll "$1" src/Raft.Lighthouse raft-lighthouse; }
+
 # export_release COMMIT: puts its sources into $builds/COMMIT, unless they are there.
 export_release() {
   [[ ! -d $builds/$1 ]] || return 0
   git cat-file -e "$1^{commit}" 2>/dev/null || fail "This clone lacks the commit $1. Run git fetch --unshallow."
   rm -rf "$builds/$1.part" && mkdir -p "$builds/$1.part"
   git archive "$1" | tar -x -C "$builds/$1.part"
+  # Today's SDK builds it, and may find more to warn of.
+  cp global.json "$builds/$1.part"
+  sed -i '/<TreatWarningsAsErrors>/d' "$builds/$1.part/Directory.Build.props"
   mv "$builds/$1.part" "$builds/$1"
 }
 
 # build_release COMMIT: builds its two programs in $builds/COMMIT, unless they are there.
 build_release() {
   export_release "$1"
-  [[ ! -f $builds/$1/$raft_dll || ! -f $builds/$1/$lighthouse_dll ]] || return 0
+  [[ ! -f $(raft_dll "$builds/$1") || ! -f $(lighthouse_dll "$builds/$1") ]] || return 0
   build "$builds/$1/src/Raft.Host"
   build "$builds/$1/src/Raft.Lighthouse"
 }

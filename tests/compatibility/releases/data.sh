@@ -8,7 +8,7 @@ start_node() {
   url=http://127.0.0.1:$(free_port) values=()
   : >"$work/expected"
   start node RAFT_NODE_ID=n1 RAFT_MEMBERS="n1=127.0.0.1:$(free_port)" RAFT_HTTP="${url#http://}" RAFT_DATA="$1" \
-    RAFT_SNAPSHOT_KEEP_ENTRIES=0 "${@:2}" dotnet "$tree/$raft_dll" node
+    RAFT_SNAPSHOT_KEEP_ENTRIES=0 "${@:2}" dotnet "$(raft_dll "$tree")" node
   await http "$url/health/ready"
 }
 
@@ -75,7 +75,7 @@ write_backup() {
   start_node "$work/backed-up"
   fill_around_snapshot
   note_values
-  dotnet "$tree/$raft_dll" backup "$work/backup/state.backup" --node "$url" >/dev/null
+  dotnet "$(raft_dll "$tree")" backup "$work/backup/state.backup" --node "$url" >/dev/null
   stop node
   keep backup
 }

@@ -122,7 +122,7 @@ public sealed class ApiDocumentTests(SharedNode shared) : IClassFixture<SharedNo
     private static string PathOf(RouteEndpoint route) =>
         $"/{route.RoutePattern.RawText!.Trim('/').Replace("{**", "{", StringComparison.Ordinal)}";
 
-    private static IEnumerable<(string Where, string Type, OpenApiMediaType Media)> MediaOf(ReadOperation operation) =>
+    private static IEnumerable<(string Where, string Type, IOpenApiMediaType Media)> MediaOf(ReadOperation operation) =>
         (operation.Said.RequestBody?.Content ?? new Dictionary<string, IOpenApiMediaType>())
             .Where(c => !IsEmptyObject(c.Value.Schema))
             .Select(c => ($"{operation} body", c.Key, c.Value))
