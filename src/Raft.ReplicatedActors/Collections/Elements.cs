@@ -14,7 +14,7 @@ internal sealed class Elements<T>(string keys)
     public const int MaxPageRows = 1024;
 
     /// <summary>A walk backwards usually fills a page of up to 25, and a second read costs more than a few spare rows.</summary>
-    private const int LastRows = 26;
+    public const int LastRows = 26;
 
     private const int MaxRecentBytes = 4 << 20;
 

@@ -171,6 +171,13 @@ public sealed class StoredList<T> : IList<T>, IReadOnlyList<T>, IStoredCollectio
 
     private IEnumerable<T> Backwards()
     {
+        if (Count > 0 && _elements.Lacks(KeyAt(Count - 1)))
+        {
+            var last = _elements.First + Count - 1;
+            _read = (last - Elements<T>.LastRows + 1, last);
+            _elements.ReadAhead(ListKeys.Of(_read.Value.First), ListKeys.Of(last));
+        }
+
         for (var index = Count - 1; index >= 0; index--) yield return this[index];
     }
 

@@ -56,8 +56,8 @@ public sealed class PackageAssetsTests
     [Fact]
     public void The_analyzers_that_arrive_are_known() => Assert.Equal(
         [
-            "Akka.Analyzers", "AWSSDK.S3", "AWSSDK.SecurityToken", "AWSSDK.SSO", "AWSSDK.SSOOIDC", "linq2db.Analyzers",
-            "Microsoft.AspNetCore.OpenApi", "System.ClientModel", "System.Reactive",
+            "Akka.Analyzers", "AWSSDK.Core", "AWSSDK.S3", "AWSSDK.SecurityToken", "AWSSDK.SSO", "AWSSDK.SSOOIDC",
+            "linq2db.Analyzers", "Microsoft.AspNetCore.OpenApi", "System.ClientModel", "System.Reactive",
         ],
         Libraries.SelectMany(library => AssetsOf(library)["libraries"]!.AsObject())
             .Where(package => package.Value!["files"]?.AsArray().Any(file => IsAnalyzer($"{file}")) == true)
