@@ -46,6 +46,7 @@ internal static class Operations
     {
         IInvocationOperation { TargetMethod: var method } => value.Type?.IsCollection() == true
             && method.ContainingNamespace.Name != "Immutable" && !method.ReturnType.Is(method.ContainingType)
+            && method is not { Name: "Reverse", ReturnsVoid: false }
             && Changes.Any(change => method.Name.StartsWith(change, StringComparison.Ordinal)),
         IPropertyReferenceOperation { Property.IsIndexer: true } element => element.IsAssigned(),
         IArrayElementReferenceOperation element => element.ArrayReference == value && element.IsAssigned(),

@@ -10,6 +10,7 @@ public sealed class HandlerCheckTests
     [InlineData("=> Next; int Next => State.Price++;")]
     [InlineData("{ int Next() => State.Price++; return Next(); }")]
     [InlineData("=> State.Raise();")]
+    [InlineData("{ State.Parts.Reverse(); return 0; }")]
     [InlineData("{ var all = State; Lower(all); return 0; } static void Lower(Quote quote) => quote.Price--;")]
     [InlineData("{ foreach (var part in State.Parts) part.Price = 0; return 0; }")]
     [InlineData("{ var parts = State.Parts; parts.Clear(); return 0; }")]
@@ -20,6 +21,7 @@ public sealed class HandlerCheckTests
     [InlineData("=> State.Due.AddDays(1).Day + State.Name.Remove(1).Length;")]
     [InlineData("=> State.Cached ??= State.Price;")]
     [InlineData("=> new Quote().Raise();")]
+    [InlineData("{ foreach (var last in State.Past.Reverse()) return last; return 0; }")]
     [InlineData("{ var all = State; all = new Quote(); return ++all.Price; }")]
     [InlineData("{ var price = State.Price; return ++price; }")]
     [InlineData("{ State.Sorted.Clear(); return 0; }")]
@@ -77,6 +79,7 @@ public sealed class HandlerCheckTests
                 public string Name { get; set; }
                 public DateTime Due { get; set; }
                 public List<Quote> Parts { get; } = [];
+                public Raft.ReplicatedActors.Collections.StoredList<int> Past { get; } = [];
                 public List<Quote> Sorted => [.. Parts];
                 [JsonIgnore] public int? Cached { get; set; }
                 public int Raise() => Price += 1;
