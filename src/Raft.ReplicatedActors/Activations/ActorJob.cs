@@ -28,6 +28,8 @@ internal sealed class ActorJob(
     /// <summary>Followers start without a look at the process's memory, and each leaves a state.</summary>
     private const int MaxFollowerBytes = 1 << 20;
 
+    private int _unweighed;
+
     public CommandSequencer Sequencer => sequencer;
 
     public Activation Activation => activation;
@@ -268,6 +270,7 @@ internal sealed class ActorJob(
         var follower = IsAbandoned || MustSettle ? null : Follower;
         (IsFollowed, Kept) = (follower is not null, follower is null ? instance : null);
         follower?.Give(After, instance);
+        Scheduler.Memory.Unweighed.Add(_unweighed = CommandMemory.LargeSizeOf(this));
         Scheduler.Turns.Post(OnTurn);
         if (follower is not null) Host.Runner.Run(follower);
     }
@@ -302,5 +305,9 @@ internal sealed class ActorJob(
         };
     }
 
-    private void OnTurn() => sequencer.OnEnded(this);
+    private void OnTurn()
+    {
+        sequencer.OnEnded(this);
+        Scheduler.Memory.Unweighed.Add(-_unweighed);
+    }
 }

@@ -50,10 +50,10 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     /// <returns>0 if it is kept; otherwise its size, and the command runs again when there is room for that.</returns>
     public int Keep(ActorJob job)
     {
-        var (activation, sent) = (job.Activation, job.Change is { Steps.Count: > 0 } ? SizeOf(job.Change) : 0);
+        var (activation, sent) = (job.Activation, SentBy(job));
         var size = Math.Max(job.After?.State.Length ?? 0, sent);
         var bytes = WeightOf(size, activation, OfHandler);
-        if (bytes > activation.Bytes && !Memory.TryHold(ref activation.Bytes, bytes, isAwaited: true))
+        if (bytes > activation.Bytes && !Memory.TryHold(ref activation.Bytes, bytes, isAwaited: job.Call.Chain.Count > 0))
         {
             if (job is { GrowsTo: 0, Transaction: null, Record: null or { IsWorthKeeping: false, Head: null }, Timer: null }
                 && job is { IsFollowed: false, IsImport: false, Handler: { IsAsynchronous: false } or { MayWorkOutside: false } })
@@ -73,7 +73,12 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
         Memory.Hold(ref activation.Bytes, isSettled ? 0 : WeightOf(activation.Tentative?.State.Length ?? 0, activation, 1));
     }
 
-    private static int SizeOf(ActorChange change) => change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;
+    /// <summary>Returns what a job that has returned stores or sends; 0 if that is little. Any thread may ask.</summary>
+    public static int LargeSizeOf(ActorJob job) =>
+        Math.Max(job.After?.State.Length is int bytes and > SmallBytes ? bytes : 0, SentBy(job));
+
+    private static int SentBy(ActorJob job) =>
+        job.Change is { Steps.Count: > 0 } change && change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;
 
     private long WeightOf(int stateBytes, Activation activation, long own) =>
         Math.Min((stateBytes * own) + (activation.SentBytes * OfHandler), Memory.Budget.MaxWeight)

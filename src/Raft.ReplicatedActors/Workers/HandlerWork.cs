@@ -44,6 +44,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
 
     public void Run()
     {
+        if (job.Scheduler.Memory.Unweighed is { AreTooMany: true } results && !job.IsQuery && results.TryDefer(Enqueue)) return;
         var (isAsynchronous, isMarked) = (job.MayAwait, job.IsMarked);
         if (isMarked) runner.Marker.Enter(job.Scheduler.Host.Group ?? 0, job.AttemptId);
         Volatile.Write(ref _stretch, Running);
@@ -120,6 +121,8 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
 
         SetSynchronizationContext(null);
     }
+
+    private void Enqueue() => runner.Pool.Enqueue(this);
 
     private bool HasMore()
     {

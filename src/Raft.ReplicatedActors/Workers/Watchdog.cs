@@ -15,6 +15,9 @@ internal sealed class Watchdog(WorkerPool pool)
     /// <summary>The time in which a handler can react to its cancelled token, and then to an interrupt.</summary>
     private const int Grace = LooksPerSecond / 4;
 
+    /// <summary>Until then a busy worker may only lack a processor, and further ones would make that worse.</summary>
+    private const int BusyLooks = 10;
+
     /// <summary>More handlers that compute for seconds would take the processors from Raft.</summary>
     private static readonly int MaxComputing = Math.Max(4, Environment.ProcessorCount);
 
@@ -42,16 +45,16 @@ internal sealed class Watchdog(WorkerPool pool)
         return _isRunning = _quietLooks < Grace;
     }
 
-    /// <returns>The number of workers that are in the same stretch as at the previous look, and as a second ago.</returns>
+    /// <returns>The number of workers that have stalled, and of those that are in the same stretch as a second ago.</returns>
     public (int Stalled, int Lasting) Inspect(List<Worker> workers)
     {
         var (stalled, lasting, computing) = (0, 0, 0);
         foreach (var worker in workers)
         {
             if (worker.Work is not { } work || ++worker.Looks == 1) continue;
-            stalled++;
-            if (worker.Looks > LooksPerSecond) lasting++;
             var isWaiting = worker.IsWaiting;
+            if (isWaiting || worker.Looks > BusyLooks) stalled++;
+            if (worker.Looks > LooksPerSecond) lasting++;
             if (!isWaiting || worker.DeepLooks > 0) InspectStack(worker, work);
             if (work.IsOverdue) TakeBack(worker, work, isWaiting);
             else if (!isWaiting && !worker.IsDemoted && worker.Looks > 2 * LooksPerSecond && ++computing > MaxComputing)

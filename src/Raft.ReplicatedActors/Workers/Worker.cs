@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Raft.ReplicatedActors.Workers;
@@ -107,8 +108,7 @@ internal sealed class Worker(WorkerPool pool)
         {
             try
             {
-                if (pool.Take(this) is not { } work) return;
-                work.Run();
+                if (!RunNext()) return;
             }
             catch (ThreadInterruptedException)
             {
@@ -118,6 +118,15 @@ internal sealed class Worker(WorkerPool pool)
             // What a handler has left in an AsyncLocal is not for the next one.
             ExecutionContext.Restore(clean);
         }
+    }
+
+    /// <summary>A variable of the loop would keep the last handler and its state alive while the worker is idle.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool RunNext()
+    {
+        var work = pool.Take(this);
+        work?.Run();
+        return work is not null;
     }
 
     private static int ThreadId()

@@ -21,7 +21,8 @@ internal static class DataFolder
     {
         if (Path.Exists(data))
         {
-            await Console.Error.WriteLineAsync($"{Path.GetFullPath(data)} exists. Name a new folder: it is deleted afterwards.");
+            await Console.Error.WriteLineAsync(
+                $"{Path.GetFullPath(data)} exists. Name a new folder: it is deleted afterwards.", CancellationToken.None);
             return 1;
         }
 
@@ -38,7 +39,7 @@ internal static class DataFolder
         catch (Exception e) when (e is TimeoutException or InvalidOperationException or CommandFailedException or IOException
             or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync(e.Message);
+            await Console.Error.WriteLineAsync(e.Message, CancellationToken.None);
             return 1;
         }
         finally

@@ -40,6 +40,8 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
 
     public HeapBudget Budget => budget;
 
+    public UnweighedResults Unweighed { get; } = new(budget.Max / 32);
+
     /// <summary>Returns a limit for one value as the heap lowers it, and words for it.</summary>
     /// <param name="bytes">The limit.</param>
     /// <param name="name">The words for it as it is.</param>
@@ -121,6 +123,7 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     public void Stop()
     {
         _timer?.Dispose();
+        Unweighed.Stop();
         budget.Short -= OnShort;
         lock (_lock)
         {

@@ -15,8 +15,12 @@ internal sealed record StepCost(TimeSpan Time, long Resident, long Own)
     public static async Task<StepCost> OfAsync(int process, Task work)
     {
         var (clock, resident, own) = (Stopwatch.StartNew(), 0L, 0L);
-        do (resident, own) = (Math.Max(resident, Read(process, "VmHWM:")), Math.Max(own, Read(process, "RssAnon:")));
-        while (await Task.WhenAny(work, Task.Delay(Pause)) != work);
+        do
+        {
+            (resident, own) = (Math.Max(resident, Read(process, "VmHWM:")), Math.Max(own, Read(process, "RssAnon:")));
+            await work.WaitAsync(Pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!work.IsCompleted);
 
         await work;
         return new StepCost(clock.Elapsed, resident, own);

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Runtime;
 using System.Text;
 using System.Text.Json;

@@ -62,7 +62,7 @@ internal static class FailoverCommand
             await Console.Error.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture,
                 $"trial {done.Count,3}: leader after {trial.Election.TotalMilliseconds,6:0} ms, "
-                + $"write after {trial.Failover.TotalMilliseconds,6:0} ms"));
+                + $"write after {trial.Failover.TotalMilliseconds,6:0} ms"), CancellationToken.None);
         }
 
         return new FailoverReport(done, ShortestTimeout(timing));

@@ -65,9 +65,10 @@ internal sealed class GroupsCluster : WorkerCluster, IBenchmarkedCluster
     {
         var clock = Stopwatch.StartNew();
         await BeginTurnAsync(cancellationToken);
-        await Console.Error.WriteLineAsync($"{Name}: all serve {(int)clock.Elapsed.TotalSeconds} s after the start");
+        await Console.Error.WriteLineAsync(
+            $"{Name}: all serve {(int)clock.Elapsed.TotalSeconds} s after the start", CancellationToken.None);
         if (await Workers[0].AskAsync(GroupsNode.Spread, [], cancellationToken) is [> 0 and var failed])
-            await Console.Error.WriteLineAsync($"{Name}: {failed} leaderships could not be spread");
+            await Console.Error.WriteLineAsync($"{Name}: {failed} leaderships could not be spread", CancellationToken.None);
     }
 
     /// <summary>Kills the process that leads the most groups, and writes to these groups, then to all.</summary>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Http.Json;
 using System.Runtime;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Benchmarks.Method;

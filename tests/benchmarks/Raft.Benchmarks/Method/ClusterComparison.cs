@@ -96,7 +96,7 @@ internal sealed class ClusterComparison<T>(ComparisonOptions options, IReadOnlyL
     {
         await cluster.BeginTurnAsync(cancellationToken);
         var warmup = await Warmup.RunAsync(StepAsync, () => cluster.CompiledAsync(cancellationToken), options.WarmupLimit);
-        if (warmup.IsQuiet) await Console.Error.WriteLineAsync($"{cluster.Name}: {warmup}");
+        if (warmup.IsQuiet) await Console.Error.WriteLineAsync($"{cluster.Name}: {warmup}", CancellationToken.None);
         else _report.Note($"{cluster.Name}: {warmup} of warm-up");
         await cluster.EndTurnAsync(cancellationToken);
 
@@ -128,7 +128,8 @@ internal sealed class ClusterComparison<T>(ComparisonOptions options, IReadOnlyL
     private static async Task<LoadResult> RunAsync(T cluster, Load load, TimeSpan time, CancellationToken cancellationToken)
     {
         var result = await cluster.RunAsync(load, time, cancellationToken);
-        if (result.FirstError is { } error) await Console.Error.WriteLineAsync($"{cluster.Name}: {error.Message}");
+        if (result.FirstError is { } error) await Console.Error.WriteLineAsync(
+            $"{cluster.Name}: {error.Message}", CancellationToken.None);
         return result.Errors < result.Latencies.Count
             ? result
             : throw new InvalidOperationException($"{cluster.Name}: all {result.Errors} requests of a load failed.");

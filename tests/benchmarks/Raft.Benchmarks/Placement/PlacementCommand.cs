@@ -61,10 +61,10 @@ internal static class PlacementCommand
         // A process gets replicas as soon as it joins, so the later ones warm up in a service of their own.
         var (service, rehearsal) = (ClusterOf(first), ClusterOf(later));
         await Task.WhenAll(service.StartAsync(options.Documents, token), rehearsal.StartAsync(options.Documents / 20, token));
-        await Console.Error.WriteLineAsync("The documents are written; the processes warm up.");
+        await Console.Error.WriteLineAsync("The documents are written; the processes warm up.", CancellationToken.None);
         await Task.WhenAll(RehearseAsync(), Growth.WatchAsync(service, first.Length, Task.CompletedTask, token));
         var before = await Plateau.MeasureAsync(service, options.Time, token);
-        await Console.Error.WriteLineAsync("Three more processes join.");
+        await Console.Error.WriteLineAsync("Three more processes join.", CancellationToken.None);
         var growth = await Growth.WatchAsync(service, first.Length + later.Length, service.AddAsync(later, token), token);
         Print(options, before, growth, await Plateau.MeasureAsync(service, options.Time, token));
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Runtime;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Remote.Security;

@@ -20,7 +20,7 @@ internal sealed class AtLimits(IActorClient actors) : Workload
     {
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
         {
-            if (thrown.Exception is OutOfMemoryException) Environment.FailFast("Out of memory.", thrown.Exception);
+            if (thrown.Exception is OutOfMemoryException) Environment.FailFast(Describe(), thrown.Exception);
         };
         await AtOnceAsync(Many, number => Of(number).Grow(State));
         await ForEachAsync(callers: 1, Many, number => Of(number).Grow(State));
@@ -40,6 +40,13 @@ internal sealed class AtLimits(IActorClient actors) : Workload
     public override Task<LoadResult> ReadAsync(TimeSpan time) => RepeatAsync(callers: 1, time, () => Of(1).Read(1));
 
     public override Task CheckAsync(int writes) => Of(1).SetStage(0);
+
+    private static string Describe()
+    {
+        var (heap, held) = (GC.GetGCMemoryInfo(), HeapBudget.OfProcess.Limits.Select(one => $"{one.Name} {one.Used >> 20}"));
+        return $"Out of memory. In MiB: limit {heap.TotalAvailableMemoryBytes >> 20}, heap {heap.HeapSizeBytes >> 20}, of which "
+            + $"gaps {heap.FragmentedBytes >> 20}; {string.Join(", ", held)}.";
+    }
 
     private static Task AtOnceAsync(int count, Func<int, Task> call) =>
         Task.WhenAll(Enumerable.Range(0, count).Select(number => TryAsync(() => call(number))));

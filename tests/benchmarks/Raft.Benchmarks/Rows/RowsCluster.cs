@@ -94,7 +94,7 @@ internal sealed class RowsCluster(string name, RowsKind kind, MemoryLimit? limit
         await AskAllAsync(RowsNode.Start, i => [size, i, nodes, port], token);
         var clock = Stopwatch.StartNew();
         await _nodes[0].AskAsync(RowsNode.Fill, [], token);
-        await Console.Error.WriteLineAsync($"{name}: filled in {clock.Elapsed.TotalSeconds:0} s");
+        await Console.Error.WriteLineAsync($"{name}: filled in {clock.Elapsed.TotalSeconds:0} s", CancellationToken.None);
     }
 
     private async Task<long> SumAsync(string order, CancellationToken token) =>
