@@ -151,9 +151,7 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         var held = 0L;
         var bytes = actors.Sum(one => search.OmitsRows ? one.Actor.State.Length : one.Actor.StateBytes) * BytesPerByte;
         if (actors.Count == 0) Answer(search, page, pending);
-        else if (_converting == MaxConverting
-            || !scheduler.Memory.TryHold(ref held, Math.Min(bytes, scheduler.Host.Heap.MaxWeight), false, HeapHolder.Pages))
-            pending.Overload();
+        else if (_converting == MaxConverting || !TryHold(ref held, bytes)) pending.Overload();
         else Start();
 
         void Start()
@@ -172,10 +170,15 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
         }
     }
 
+    private bool TryHold(ref long held, long bytes) =>
+        scheduler.Memory.TryHold(ref held, Math.Min(bytes, scheduler.Host.Heap.MaxWeight), isAwaited: false, HeapHolder.Pages);
+
     private void Answer(SearchStates search, StatePage page, IPendingQuery pending)
     {
-        if (page.CalculateSize() <= search.MaxBytes) pending.Answer(page.ToByteArray());
-        else scheduler.Host.Runner.Resume(Offer);
+        var (size, held) = (page.CalculateSize(), 0L);
+        if (size <= search.MaxBytes) pending.Answer(page.ToByteArray());
+        else if (TryHold(ref held, 2L * size)) scheduler.Host.Runner.Resume(Offer);
+        else pending.Overload();
 
         // Copying and hashing many megabytes would hold up the turn.
         void Offer()
@@ -184,6 +187,7 @@ internal sealed class Searches(HandlerScheduler scheduler, ActorStore store, Fun
             var id = Entries.TransferIdOf(bytes);
             scheduler.Turns.Post(() =>
             {
+                scheduler.Memory.Hold(ref held, 0, HeapHolder.Pages);
                 if (scheduler.Transfers.Offer(id, bytes, search.MaxBytes) is not { } first) pending.Overload();
                 else pending.Answer(new StatePage { Part = first }.ToByteArray());
             });
