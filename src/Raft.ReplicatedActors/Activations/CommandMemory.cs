@@ -1,5 +1,4 @@
 using Raft.ReplicatedActors.Activations.Handlers;
-using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
 
