@@ -57,7 +57,7 @@ public sealed class HeapBudgetTests
         _things.Bank.Node.HoldsCommits = true;
 
         Task[] calls = [.. Enumerable.Range(0, 60).Select(i => _things.Begin($"b{i}", box => box.Grow(Large)))];
-        Assert.InRange(_heap[HeapHolder.Handlers], _heap.Max, 3 * _heap.Max / 2);
+        Assert.InRange(_heap[HeapHolder.Handlers], _heap.Max / 2, _heap.Max);
         for (var i = 0; i < calls.Length; i++) _things.Bank.Node.Commit();
 
         Assert.All(calls, call => Assert.True(call.IsCompletedSuccessfully));
