@@ -48,9 +48,12 @@ internal sealed record Build(string? Folder)
             var name = Path.GetFileName(entry);
             var given = Path.GetFullPath(Path.Combine(Folder, name));
 
+            // The benchmark needs today's versions of the other packages.
+            var isGiven = name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase) && Path.Exists(given);
+
             // The runtime looks for libraries beside the real file of the program.
             if (entry == own) File.Copy(entry, Path.Combine(mixed, name));
-            else File.CreateSymbolicLink(Path.Combine(mixed, name), Path.Exists(given) ? given : entry);
+            else File.CreateSymbolicLink(Path.Combine(mixed, name), isGiven ? given : entry);
         }
 
         return Path.Combine(mixed, Path.GetFileName(own));
