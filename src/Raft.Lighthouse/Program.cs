@@ -12,12 +12,12 @@ using var stop = new StopSignals();
 try
 {
     var options = SeedNodeOptions.Read(Environment.GetEnvironmentVariable);
-    if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
+    if (options.Remote.Choice is { } choice) ProgramLog.Print(choice);
     await RestartLoop.RunAsync(
         former =>
         {
             var node = SeedNode.Start(options, former);
-            Console.WriteLine($"The lighthouse of {options.Cluster} listens on {options.Remote.Advertised}");
+            ProgramLog.Print($"The lighthouse of {options.Cluster} listens on {options.Remote.Advertised}");
             return Task.FromResult<IRunningSystem>(node);
         },
         stop.Token);

@@ -1,6 +1,7 @@
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
+using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
@@ -13,7 +14,7 @@ internal static class Greeting
     /// <param name="url">The URL of the server, with the port that it has got.</param>
     public static void Print(ApiOptions api, HostPort http, string url)
     {
-        foreach (var line in Lines(api, http with { Port = new Uri(url).Port }, LoginConsole.IsTerminal)) Console.WriteLine(line);
+        foreach (var line in Lines(api, http with { Port = new Uri(url).Port }, LoginConsole.IsTerminal)) ProgramLog.Print(line);
     }
 
     /// <summary>Returns the lines, with a new login link for a terminal.</summary>

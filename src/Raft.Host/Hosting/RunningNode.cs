@@ -7,6 +7,7 @@ using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
@@ -62,7 +63,7 @@ internal sealed class RunningNode : IRunningSystem
             tools?.Invoke(node.System, node.Group, node.Client);
             var joined = AkkaMembership.Join(node.System, Joining(node, names, former));
             var server = await NodeServer.StartAsync(node).ConfigureAwait(false);
-            Console.WriteLine($"{node.Self.Id} listens on {server.Api}/status");
+            ProgramLog.Print($"{node.Self.Id} listens on {server.Api}/status");
             Greeting.Print(api, options.Http, server.Url);
             return new RunningNode(node, server, Task.WhenAny(joined, halted.Task).Unwrap());
         }

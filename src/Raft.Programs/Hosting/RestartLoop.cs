@@ -79,7 +79,7 @@ internal static class RestartLoop
             return ending;
         }
 
-        Console.WriteLine("Stopping.");
+        ProgramLog.Print("Stopping.");
         return null;
     }
 

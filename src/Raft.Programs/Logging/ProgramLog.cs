@@ -27,6 +27,19 @@ internal static class ProgramLog
     /// <summary>Writes a warning of the program.</summary>
     public static void Warn(string text) => Write(LogLevel.Warning, text);
 
+    /// <summary>Prints a line as it is. A closed terminal or a full disk does not end a server.</summary>
+    public static void Print(string line)
+    {
+        try
+        {
+            Console.WriteLine(line);
+        }
+        catch (IOException)
+        {
+            // There is nowhere else to say it.
+        }
+    }
+
     /// <summary>Writes what is left, at the end of the process.</summary>
     public static void Close()
     {

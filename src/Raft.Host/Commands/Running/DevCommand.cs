@@ -65,7 +65,7 @@ internal static class DevCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            Console.WriteLine("Stopping.");
+            ProgramLog.Print("Stopping.");
         }
         catch (OperationCanceledException)
         {

@@ -4,6 +4,7 @@ using Raft.Host.Hosting;
 using Raft.Host.Inspection;
 using Raft.Host.Telemetry;
 using Raft.Programs.Hosting;
+using Raft.Programs.Logging;
 
 namespace Raft.Host.Commands.Running;
 
@@ -54,12 +55,12 @@ internal static class GatewayCommand
         options = options with { Api = options.Api with { Logins = new Logins(TimeProvider.System) } };
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         GatewayHost? last = null;
-        if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
+        if (options.Remote.Choice is { } choice) ProgramLog.Print(choice);
         await RestartLoop.RunAsync(
             async former =>
             {
                 var gateway = await GatewayHost.StartAsync(last?.Options ?? options, former, RaftTools.Start);
-                Console.WriteLine($"The gateway listens on {gateway.Url}");
+                ProgramLog.Print($"The gateway listens on {gateway.Url}");
                 if (last is null) Greeting.Print(options.Api, options.Http, gateway.Url);
                 return last = gateway;
             },

@@ -7,6 +7,7 @@ using Raft.Host.Telemetry;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Logging;
 
 namespace Raft.Host.Commands.Running;
 
@@ -100,7 +101,7 @@ internal static class NodeCommand
         KnownVariables.RefuseOthers();
         var options = NodeEnvironment.Read(environment);
         using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
-        if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
+        if (options.Remote.Choice is { } choice) ProgramLog.Print(choice);
         var workTime = TimeSpan.Zero;
         var running = RestartLoop.RunAsync(
             async former =>

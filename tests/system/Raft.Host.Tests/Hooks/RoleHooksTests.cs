@@ -139,6 +139,25 @@ public sealed class RoleHooksTests : IDisposable
         Assert.Equal(["leader", "follower"], (await File.ReadAllLinesAsync(Log)).TakeLast(2));
     }
 
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_leader_that_can_not_write_its_output_stops_in_order()
+    {
+        var ports = RaftProcess.FreePorts(2);
+        var script = HookScript.Write(_folder, "hook", $"echo $RAFT_ROLE >> {Log}; [ $RAFT_ROLE = follower ] || kill $NODE_PID");
+        var (exitCode, errors) = await RaftProcess.RunAsync(["node"], new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = _folder.File("n1"),
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{ports}",
+            ["RAFT_HTTP"] = $"127.0.0.1:{ports + 1}",
+            ["RAFT_ON_LEADER"] = script,
+            ["RAFT_ON_FOLLOWER"] = script,
+        }, launcher: ["sh", "-c", "NODE_PID=$$ exec \"$@\" >/dev/full", "sh"]);
+
+        Assert.Equal((0, ""), (exitCode, errors.Trim()));
+        Assert.Equal(["leader", "follower"], (await File.ReadAllLinesAsync(Log)).TakeLast(2));
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_stop_waits_for_a_follower_script_for_as_long_as_the_timeout_allows()
     {
