@@ -19,6 +19,8 @@ internal static class Members
         ["System.Guid.CreateVersion7"] = Rules.Randomness,
         ["System.Random.Shared"] = Rules.Randomness,
         ["System.Random..ctor"] = Rules.Randomness,
+        ["System.Linq.Enumerable.Shuffle"] = Rules.Randomness,
+        ["System.Linq.AsyncEnumerable.Shuffle"] = Rules.Randomness,
         ["System.IO.Path.GetRandomFileName"] = Rules.Randomness,
         ["System.Security.Cryptography.SymmetricAlgorithm.GenerateIV"] = Rules.Randomness,
         ["Microsoft.AspNetCore.Identity.PasswordHasher.HashPassword"] = Rules.Randomness,

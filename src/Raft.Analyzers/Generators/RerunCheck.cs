@@ -19,33 +19,68 @@ internal static class RerunCheck
     {
         var code = graph.Reach(graph.CodeOf(handler), call => !call.IsStored() && !Telemetry.Is(call) && !IsInOnce(call))
             .FindAll(operation => !IsInOnce(operation));
-        foreach (var joining in code.Where(IsJoin).Select(graph.OwnerOf))
+        var flow = code.Any(IsAwaitedCommand) ? new ValueFlow(graph, code) : null;
+        foreach (var (method, own) in code.Where(IsJoin).Select(graph.OwnerOf).SelectMany(one => BranchesIn(graph, one)))
         {
-            var own = graph.CodeOf(joining).ToArray();
-            var branches = own.OfType<IAnonymousFunctionOperation>().Where(lambda => lambda.Symbol.IsAsync)
-                .SelectMany(lambda => lambda.Descendants())
-                .Concat(own.SelectMany(graph.TargetsOf).Where(IsLocalBranch).SelectMany(graph.CodeOf));
-            foreach (var drawn in graph.Reach(branches, Operations.IsOnThis).Where(Draws).Intersect(code))
+            var branch = graph.Reach(own, Operations.IsOnThis).Intersect(code).ToArray();
+            foreach (var drawn in branch.Where(Draws))
                 report(
                     InterfaceRules.Unrepeatable,
                     drawn.Where(),
                     $"Another parallel branch may get this value if {handler.FullName()} runs again; draw it before they begin, "
                     + "or in a Context.Once with a name of its own");
+            foreach (var command in flow is null ? [] : EqualCommands(flow, method, branch))
+                report(
+                    InterfaceRules.Unrepeatable,
+                    command.Where(),
+                    $"Parallel branches send this command alike, so another one may get its answer if {handler.FullName()} runs "
+                    + "again; await it before they begin, or give it an argument of its branch");
         }
 
-        if (!code.Any(IsAwaitedCommand)) return;
-        var flow = new ValueFlow(graph, code);
+        if (flow is null) return;
         foreach (var operation in code)
         {
             if (Members.Find(operation) is var (rule, source) && RemedyFor(rule, source) is { } remedy
                 && operation.Type?.Name != "TimeProvider"
-                && flow.From(operation).Any(step => Decides(graph, step.User)))
+                && WithFilled(flow, operation).SelectMany(flow.From).Any(step => Decides(graph, step.User)))
                 report(
                     InterfaceRules.Unrepeatable,
                     operation.Where(),
                     $"{source} differs if {handler.FullName()} runs again, but each run must await the same commands; {remedy}");
         }
     }
+
+    private static IEnumerable<(IMethodSymbol Method, IEnumerable<IOperation> Code)> BranchesIn(CallGraph graph, ISymbol joining)
+    {
+        var own = graph.CodeOf(joining).ToArray();
+        return own.OfType<IAnonymousFunctionOperation>().Where(lambda => lambda.Symbol.IsAsync)
+            .Select(lambda => (lambda.Symbol, lambda.Descendants()))
+            .Concat(own.SelectMany(graph.TargetsOf).Where(IsLocalBranch).Select(one => ((IMethodSymbol)one, graph.CodeOf(one))));
+    }
+
+    /// <summary>Equal commands get their answers in the order of their sending, which a wait outside decides.</summary>
+    private static IEnumerable<IOperation> EqualCommands(ValueFlow flow, IMethodSymbol method, IOperation[] branch)
+    {
+        if (method.Parameters.IsEmpty || !branch.OfType<IAwaitOperation>().Any(WaitsOutside)) return [];
+        var different = method.Parameters.Where(one => !one.IsToken()).SelectMany(flow.UsesOf).SelectMany(flow.From);
+        return branch.Where(call => IsAwaitedCommand(call) && call.Parent is IAwaitOperation
+            {
+                Type.SpecialType: not SpecialType.System_Void, Parent: not IExpressionStatementOperation,
+            })
+            .Except(different.Select(step => step.User));
+    }
+
+    private static bool WaitsOutside(IAwaitOperation wait) => wait.Operation is not IInvocationOperation call
+        || !(call.IsOnThis() || call.TargetMethod.ContainingType.IsActorInterface()
+            || call.TargetMethod.ContainingNamespace.ToDisplayString() == Actors);
+
+    /// <summary>Returns a value, and the uses of the variables that a call such as <c>Shuffle</c> changes by it.</summary>
+    private static IEnumerable<IOperation> WithFilled(ValueFlow flow, IOperation source) =>
+        (source as IInvocationOperation ?? source.Parent as IInvocationOperation) is { TargetMethod.ReturnsVoid: true } call
+            ? call.Arguments.Where(one => one.Parameter?.Type is IArrayTypeSymbol or { Name: "Span" })
+                .SelectMany(one => one.Descendants()).OfType<ILocalReferenceOperation>()
+                .SelectMany(variable => flow.UsesOf(variable.Local)).Append(source)
+            : [source];
 
     private static bool IsJoin(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod.Name: "WhenAll" or "WhenAny" or "WhenEach" };
@@ -77,6 +112,7 @@ internal static class RerunCheck
 
     private static string? RemedyFor(DiagnosticDescriptor rule, string source) =>
         rule.Equals(Rules.Clock) ? "use Context.UtcNow, or read it in Context.Once"
+        : rule.Equals(Rules.Hashes) ? "use a hash that is the same in every process, such as XxHash3"
         : !rule.Equals(Rules.Randomness) ? null
         : source.StartsWith("Guid.", StringComparison.Ordinal) ? "use Context.NewGuid(), or for a secret, Context.Once"
         : source is "Random.Shared" or "new Random()" ? "use Context.Random, or for a secret, Context.Once"

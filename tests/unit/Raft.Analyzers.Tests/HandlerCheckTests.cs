@@ -38,6 +38,10 @@ public sealed class HandlerCheckTests
     [InlineData("=> await Other.Put(System.Security.Cryptography.RandomNumberGenerator.GetHexString(8));")]
     [InlineData("=> await Other.Put(await Context.Once(\"a\", () => \"\") + Environment.TickCount);")]
     [InlineData("{ if (DateTime.UtcNow.Hour > 5) return; await Other.Put(\"early\"); }")]
+    [InlineData("=> await Other.Put(new[] { \"a\", \"b\" }.Shuffle().First());")]
+    [InlineData("{ string[] all = [\"a\", \"b\"]; Random.Shared.Shuffle(all); await Other.Put(all[0]); }")]
+    [InlineData("{ var id = new byte[8]; Random.Shared.NextBytes(id); await Other.Put(Convert.ToHexString(id)); }")]
+    [InlineData("=> await Context.Get<IQuote>($\"{State.Name.GetHashCode() % 4}\").Put(\"sharded\");")]
     public async Task A_clock_or_a_random_value_that_reaches_an_awaited_command_is_reported(string command) =>
         Assert.Equal(["RAFT018"], await ProblemsAsync(command: command));
 
@@ -50,6 +54,18 @@ public sealed class HandlerCheckTests
     [InlineData("=> await Task.WhenAll(new[] { 1 }.Select(async n => await Context.Once($\"{n}\", () => Context.NewGuid())));")]
     public async Task One_that_stays_in_the_handler_or_comes_through_Once_is_not(string command) =>
         Assert.Empty(await ProblemsAsync(command: command));
+
+    [Theory]
+    [InlineData("await Task.Delay(1); return await Other.Draw(0);", true)]
+    [InlineData("await Task.Delay(1); return await Other.Draw(part.Price);", false)]
+    [InlineData("await Task.Delay(1); var own = Context.Get<IQuote>(part.Name); return await own.Draw(0);", false)]
+    [InlineData("await Task.Delay(1); await Other.Draw(0); return 0;", false)]
+    [InlineData("await Other.Ask(); return await Other.Draw(0);", false)]
+    [InlineData("await Context.Once(part.Name, () => Task.FromResult(1)); return await Other.Draw(0);", false)]
+    public async Task Branches_that_may_swap_the_answers_to_equal_commands_are_reported(string branch, bool isReported) =>
+        Assert.Equal(
+            isReported ? ["RAFT018"] : [],
+            await ProblemsAsync(command: $"=> await Task.WhenAll(State.Parts.Select(async part => {{ {branch} }}));"));
 
     [Theory]
     [InlineData("=> State.Parts.ForEach(async part => part.Price = await Task.FromResult(1));")]
@@ -86,11 +102,12 @@ public sealed class HandlerCheckTests
                 public async Task RaiseLater() => Price += await Task.FromResult(1);
             }
 
-            interface IQuote : IActor { [ReadOnly] Task<int> Ask(); Task Run(); Task Put(string id); }
+            interface IQuote : IActor { [ReadOnly] Task<int> Ask(); Task Run(); Task Put(string id); Task<int> Draw(int by); }
             class Quotes : ReplicatedActor<Quote>, IQuote
             {
                 IQuote Other => Context.Get<IQuote>("other");
                 public async Task Put(string id) { }
+                public async Task<int> Draw(int by) => State.Price += by;
                 public async Task<int> Ask() {{query}}
                 public async Task Run() {{command}}
             }
