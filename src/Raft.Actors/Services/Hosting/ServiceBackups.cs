@@ -126,7 +126,11 @@ internal sealed class ServiceBackups
         var archiver = new Archiver(_service, _setup.Bucket, _setup.Options);
         var watch = new ArchiveWatch(_service, _setup.Bucket, _setup.Options, new BackupMemory(JournalSetup.FolderOf(_system)));
         _ = (_listening.Value, archiver.RunAsync(_stopping), watch.RunAsync(_stopping));
-        RunningGroups.Of(_system).AfterWork = () => archiver.FlushAsync(FlushTime, _stopping);
+        RunningGroups.Of(_system).AfterWork = async () =>
+        {
+            if (await archiver.FlushAsync(FlushTime, _stopping).ConfigureAwait(false))
+                await watch.RememberAsync(_stopping).ConfigureAwait(false);
+        };
     }
 
     private static RaftSettings FirstOf(ActorSystem system, RaftSetup program) => new(

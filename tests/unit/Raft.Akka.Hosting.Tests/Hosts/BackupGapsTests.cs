@@ -162,8 +162,8 @@ public sealed class BackupGapsTests : IDisposable
             return (await service.Get<RaftGroups>().GetGroup("locks").GetStatusAsync(TimeSpan.FromSeconds(10))).Backup;
         }
 
-        await using (await StartAsync(hasTickets: false, "Placement=false", $"Backup:To={Backups.To}"))
-            await Eventually.TrueAsync(() => Task.FromResult(File.Exists(Path.Combine(Folder, "n1", "last-backups"))));
+        await using (var first = await StartAsync(hasTickets: false, "Placement=false", $"Backup:To={Backups.To}"))
+            await ArchiveAsync(first, "a");
 
         Assert.Contains($"had backups at {Backups.To}", (await StatusAsync())?.Warning, StringComparison.Ordinal);
         Assert.Null(await StatusAsync("Backup:To=off"));

@@ -24,11 +24,15 @@ internal static class ArchiveVerification
                 // The service may have pruned it meanwhile.
                 var (header, _) = await newest.History.ReadEndAsync(stop).ConfigureAwait(false);
                 if (header.Generations.FirstOrDefault()?.Number > generation.Number) continue;
-                throw generation == newest.Generations[^1] ? new InvalidDataException(e.Message, e) : OfEarlier(e.Message);
+                throw generation == newest.Generations[^1] ? OfNewest(e) : OfEarlier(e.Message);
             }
         }
 
         if (contents.Problem is { } problem) throw OfEarlier(problem);
+
+        static InvalidDataException OfNewest(InvalidDataException why) => new(
+            $"{why.Message} Move a damaged object out of the archive: within ten minutes, the service begins new bases.",
+            why);
 
         static InvalidDataException OfEarlier(string why) =>
             new($"The newest point can be restored, but some earlier backups are damaged until they expire. {why}");

@@ -228,7 +228,8 @@ internal sealed class HistoryContents(StoredHistory history, HistoryContents? pa
                 // A restore replaces a lost base by the one before it.
                 var lacking = header.Current.Bases.Where(one => bases.GetValueOrDefault(one.Name) != one.Length);
                 if (lacking.Any(one => hasGap || !_based.Contains(one.Group))) return;
-                _whole.Add(new ArchiveGeneration(header.Generations[^1]) { FollowsGap = hasGap });
+                var to = last == generation.LastSegment ? generation.To : header.Generations[^1].To;
+                _whole.Add(new ArchiveGeneration(header.Generations[^1]) { FollowsGap = hasGap, To = to });
                 _based = [.. header.Current.Bases.Select(one => one.Group)];
                 return;
             }

@@ -33,6 +33,9 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
         }
     }
 
+    /// <summary>A process that stops before its first look must remember its backups too.</summary>
+    public Task RememberAsync(CancellationToken stop) => memory.Last is null ? TryLookAsync(stop) : Task.CompletedTask;
+
     private async Task<string?> TryLookAsync(CancellationToken stop)
     {
         try

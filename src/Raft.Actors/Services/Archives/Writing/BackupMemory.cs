@@ -12,6 +12,8 @@ internal sealed class BackupMemory(string? folder)
 {
     private const string FileName = "last-backups";
 
+    private readonly Lock _lock = new();
+
     /// <summary>Null if the node knows of no backups.</summary>
     public (string Address, HistoryName History)? Last { get; private set; } =
         PathIn(folder) is { } path && File.Exists(path) ? Parse(File.ReadAllText(path)) : null;
@@ -19,10 +21,13 @@ internal sealed class BackupMemory(string? folder)
     /// <exception cref="IOException">The disk has failed.</exception>
     public void Keep(string address, HistoryName history)
     {
-        if (Last == (address, history)) return;
-        if (PathIn(folder) is { } path)
-            FileSync.Replace(path, string.Create(CultureInfo.InvariantCulture, $"{history.Number} {history.Began} {address}\n"));
-        Last = (address, history);
+        var text = string.Create(CultureInfo.InvariantCulture, $"{history.Number} {history.Began} {address}\n");
+        lock (_lock)
+        {
+            if (Last == (address, history)) return;
+            if (PathIn(folder) is { } path) FileSync.Replace(path, text);
+            Last = (address, history);
+        }
     }
 
     public void Forget()

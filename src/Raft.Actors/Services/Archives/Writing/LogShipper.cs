@@ -40,6 +40,7 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
         Draft.Cuts.Clear();
         if (Draft.IsBlank && state.End!.History.Mark.Parent is { } parent)
             Draft.BeginAtParent(newest, group => StartOf(group, RaftCodec.FromProto(parent)));
+        if (state.UnchangedAt is { } unchanged && newest.Date < unchanged) Draft.KeepUnchangedUntil(unchanged);
         if (WhyBroken(newest) is { } why) BeginAfterGap(newest, why);
         Draft.TakeGroupsOf(newest);
         Draft.LeaveOut(service.LeftOut);
@@ -55,8 +56,8 @@ internal sealed class LogShipper(IArchivedService service, Bucket bucket, RaftBa
             : Draft.IsIdleFor(state.IsHurried ? SegmentHeaders.MaxUnknown : IdleInterval);
         if (isDue || Draft.IsAwaited || SeemsReplaced())
             await SaveAsync(stop).ConfigureAwait(false);
-        else if (Draft is { Header: { IsBehind: false, Current: not null }, Cuts: [.., var unchanged] })
-            state.Cuts.RemoveBefore(state.Restorable = unchanged);
+        else if (Draft is { Header: { IsBehind: false, Current: not null }, Cuts: [.., var idle] })
+            state.Cuts.RemoveBefore(state.Restorable = idle);
     }
 
     private void OnAudit(ArchiveAudit audit)

@@ -75,6 +75,16 @@ internal sealed class SegmentDraft
     public bool IsFarAheadOf(ServiceCut cut) =>
         NewestDate - cut.Date.ToUnixTimeMilliseconds() > SegmentHeaders.MaxUnknown.TotalMilliseconds;
 
+    /// <summary>
+    /// The clock has gone back behind a date at which nothing had changed. No later state may get a date before that, as if the
+    /// idle service had stored a point then.
+    /// </summary>
+    public void KeepUnchangedUntil(DateTimeOffset date)
+    {
+        if (Header.Generations is [.., { LastSegment: > 0 } newest])
+            newest.To = Math.Max(newest.To, date.ToUnixTimeMilliseconds());
+    }
+
     /// <summary>Whether nothing has changed since the newest point, and the last cut is so much later.</summary>
     public bool IsIdleFor(TimeSpan time) => Header is { IsBehind: false, Current: not null } && Cuts is [.., var last]
         && last.Date.ToUnixTimeMilliseconds() - NewestDate >= time.TotalMilliseconds;

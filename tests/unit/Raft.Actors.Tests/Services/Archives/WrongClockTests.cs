@@ -45,6 +45,22 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public async Task A_time_at_which_the_service_was_idle_is_ambiguous_too_once_a_clock_has_gone_back_behind_it()
+    {
+        var idle = WriteAfterIdleTime(clockError: TimeSpan.FromMinutes(-1));
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(at: idle));
+
+        Assert.Contains("--span 1", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("a", await _storage.RestoreAsync(at: idle, span: 1));
+        Assert.Equal("abc", await _storage.RestoreAsync());
+    }
+
+    [Fact]
+    public async Task A_small_step_back_gives_no_write_a_date_at_which_the_service_was_idle() =>
+        Assert.Equal("a", await _storage.RestoreAsync(at: WriteAfterIdleTime(clockError: TimeSpan.FromSeconds(-9))));
+
+    [Fact]
     public async Task A_leader_with_the_right_time_does_not_continue_the_dates_of_one_that_was_40_s_ahead()
     {
         FakeService Succeed(FakeService former, string letter, int error)
@@ -84,6 +100,18 @@ public sealed class WrongClockTests
     [InlineData("3 M")]
     public void A_duration_that_could_mean_months_is_refused(string text) =>
         Assert.Throws<FormatException>(() => BackupText.Duration(text));
+
+    private DateTimeOffset WriteAfterIdleTime(TimeSpan clockError)
+    {
+        _service.Options.Every = _service.Options.Keep;
+        _service.Start();
+        _storage.Run(seconds: 100);
+        var idle = _service.UtcNow.AddSeconds(-2);
+        _service.ClockError = clockError;
+        _service.Write("b").ClockError = TimeSpan.Zero;
+        _service.Write("c");
+        return idle;
+    }
 
     private void Write(int count)
     {
