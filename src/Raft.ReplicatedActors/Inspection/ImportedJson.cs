@@ -74,12 +74,33 @@ internal sealed partial class ImportedJson
         && property.AttributeProvider is not PropertyInfo { SetMethod: not null }
         && new NullabilityInfoContext().Create(field).ReadState != NullabilityState.Nullable;
 
-    /// <summary>A number must be one of JSON, and a duration must have its hours: .NET would read "90" as days.</summary>
+    private static bool IsNumber(Type type) => !type.IsEnum && OrderedType.Of(type) is { IsNumber: true };
+
+    /// <summary>Returns the JSON of a number that may have had quotes, or a needless fraction as in 5.0.</summary>
+    private static string NumberOf(string text, Type type, string label)
+    {
+        var isReal = OrderedType.Of(type)!.IsReal;
+        if (isReal && text is ("NaN" or "Infinity" or "-Infinity")) return $"\"{text}\"";
+        var isWhole = !isReal && type != typeof(decimal);
+        var form = isWhole ? $"a whole number that fits its type, {type.Name}" : "a number such as 1.5";
+        if (UserCode.OrDefault<JsonElement?>(() => JsonElement.Parse(text)) is not { ValueKind: JsonValueKind.Number } number)
+            throw new FormatException($"{label} needs {form}.");
+        var isKept = type == typeof(double) ? Keeps<double>(number)
+            : type == typeof(float) ? Keeps<float>(number)
+            : Keeps<decimal>(number);
+        if (!isWhole)
+            return isKept
+                ? number.GetRawText()
+                : throw new FormatException($"{label} can't keep all digits of its number: round it, or use a wider type.");
+        return isKept && decimal.Parse(text, NumberStyles.Float, Invariant) is var value && decimal.IsInteger(value)
+            && UserCode.Succeeds(() => Convert.ChangeType(value, type, Invariant))
+                ? value.ToString("0", Invariant)
+                : throw new FormatException($"{label} needs {form}.");
+    }
+
+    /// <summary>A duration must have its hours: .NET would read "90" as days.</summary>
     private static void RequireForm(JsonElement value, Type type, string label)
     {
-        if (value.ValueKind == JsonValueKind.Number && ((type == typeof(double) && !Keeps<double>(value))
-            || (type == typeof(float) && !Keeps<float>(value)) || (type == typeof(decimal) && !Keeps<decimal>(value))))
-            throw new FormatException($"{label} can't keep all digits of its number: round it, or use a wider type.");
         if (value.ValueKind != JsonValueKind.Null && Forms.TryGetValue(type, out var form)
             && (!UserCode.Succeeds(() => value.Deserialize(type)) || (type == typeof(TimeSpan) && $"{value}".Count(':') != 2)))
             throw new FormatException($"{label} needs {form}.");
@@ -87,12 +108,10 @@ internal sealed partial class ImportedJson
 
     private static void RequireKey(string key, Type type, string label)
     {
-        if (OrderedType.Of(type) is not { IsNumber: true } || type.IsEnum)
+        if (!IsNumber(type))
             RequireForm(JsonSerializer.SerializeToElement(key), type == typeof(bool) ? typeof(string) : type, label);
-        else if (UserCode.OrDefault<JsonElement?>(() => JsonElement.Parse(key)) is { ValueKind: JsonValueKind.Number } number)
-            RequireForm(number, type, label);
-        else if (key is not ("NaN" or "Infinity" or "-Infinity"))
-            throw new FormatException($"{label} needs a number such as 1.5.");
+        else if (NumberOf(key, type, label).Trim('"') is var plain && plain != key)
+            throw new FormatException($"{label} must be written as {plain}.");
     }
 
     /// <summary>A collection would lose the comparer of its initializer to keep two such keys.</summary>
@@ -143,7 +162,11 @@ internal sealed partial class ImportedJson
                 foreach (var item in value.EnumerateArray()) Visit(item, element, label, property: null);
                 break;
             case JsonValueKind.Object when type.Element is { } element: VisitEntries(value, type, element, label); break;
-            case JsonValueKind.Object: VisitMembers(value, type); break;
+            case JsonValueKind.Object: VisitMembers(value, type, declared.Json.PolymorphismOptions); break;
+            case JsonValueKind.String or JsonValueKind.Number when property?.CustomConverter is null && IsNumber(type.Type):
+                if (NumberOf($"{value}", type.Type, label) is var number && number != value.GetRawText())
+                    Replace(JsonMarshal.GetRawUtf8Value(value), number);
+                break;
             case JsonValueKind.String when type.Type == typeof(DateTime) || type.Type == typeof(DateTimeOffset):
                 Replace(JsonMarshal.GetRawUtf8Value(value), $"\"{DateOf(value.GetString()!, type.Type, label)}\"");
                 break;
@@ -152,17 +175,31 @@ internal sealed partial class ImportedJson
         }
     }
 
-    private void VisitMembers(JsonElement value, StoredType type)
+    private void VisitMembers(JsonElement value, StoredType type, JsonPolymorphismOptions? classes)
+    {
+        // The reader wants the discriminator first, but PostgreSQL's jsonb and jq -S sort the members.
+        JsonProperty[] members = [.. value.EnumerateObject()];
+        var late = Array.FindIndex(members, one => one.Name == classes?.TypeDiscriminatorPropertyName);
+        if (late > 0 && members[0].Name != "$id") Replace(StartOf(value) + 1, length: 0, $"{members[late]},");
+        else late = -1;
+        foreach (var (at, member) in members.Index())
+        {
+            if (at == late) Replace(EndOf(members[at - 1].Value), EndOf(member.Value) - EndOf(members[at - 1].Value), "");
+            else VisitMember(member, type);
+        }
+    }
+
+    private void VisitMember(JsonProperty member, StoredType type)
     {
         var names = type.Json.Options.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
-        foreach (var member in value.EnumerateObject())
-        {
-            var property = type.Json.Properties.FirstOrDefault(one => one.Get is not null && one.Name.Equals(member.Name, names));
-            if (property is null || new StoredMember(property, type.Contracts).Type is not { } inner) continue;
-            var label = $"{StoredName.Of(type.Type).Local}.{property.Name}";
-            if (inner.Element is not null) RequireDistinct(member.Value, type, property, label);
-            Visit(member.Value, inner, label, property);
-        }
+        var named = type.Json.Properties.Where(one => one.Name.Equals(member.Name, names)).ToList();
+        var label = $"{StoredName.Of(type.Type).Local}.{named.FirstOrDefault()?.Name}";
+        if (named is [{ Get: null, Set: null }] && member.Value.ValueKind != JsonValueKind.Null)
+            throw new FormatException($"{label} has [JsonIgnore], so it is not stored: remove that, or the member in the line.");
+        var property = named.Find(one => one.Get is not null);
+        if (property is null || new StoredMember(property, type.Contracts).Type is not { } inner) return;
+        if (inner.Element is not null) RequireDistinct(member.Value, type, property, label);
+        Visit(member.Value, inner, label, property);
     }
 
     private void VisitEntries(JsonElement value, StoredType type, StoredType element, string label)
@@ -187,11 +224,18 @@ internal sealed partial class ImportedJson
         Replace(JsonMarshal.GetRawUtf8Value(value), ((Enum)member).ToString("D"));
     }
 
-    private void Replace(ReadOnlySpan<byte> place, string text)
+    private int StartOf(JsonElement value) => StartOf(JsonMarshal.GetRawUtf8Value(value));
+
+    private int StartOf(ReadOnlySpan<byte> place) => _given.Span.Overlaps(place, out var at) ? at : 0;
+
+    private int EndOf(JsonElement value) => StartOf(value) + JsonMarshal.GetRawUtf8Value(value).Length;
+
+    private void Replace(ReadOnlySpan<byte> place, string text) => Replace(StartOf(place), place.Length, text);
+
+    private void Replace(int at, int length, string text)
     {
-        _given.Span.Overlaps(place, out var at);
         _respelt.AddRange(_given.Span[_copied..at]);
         _respelt.AddRange(Encoding.UTF8.GetBytes(text));
-        _copied = at + place.Length;
+        _copied = at + length;
     }
 }

@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Inspection;
 internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
 {
     private static readonly JsonDocumentOptions Strict = new() { MaxDepth = 1000, AllowDuplicateProperties = false };
-    private static readonly string[] Known = ["kind", "name", "version", "unknown", "state"];
+    private static readonly string[] Known = ["kind", "name", "version", "unknown", "tabs", "state"];
 
     private readonly StateVersions _versions = catalog.Shapes.StatesOf(kind);
     private readonly Dictionary<MethodInfo, bool> _isSteady = [];
@@ -43,6 +43,7 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
                 JsonSerializer.Serialize(json, unknown);
             }
 
+            if (IsJson && state.Span.Count(KeyComparison.Tab) is > 0 and var tabs) json.WriteNumber("tabs", tabs);
             json.WritePropertyName("state");
             if (IsJson) json.WriteRawValue(state.Span, skipInputValidation: true);
             else json.WriteBase64StringValue(state.Span);
@@ -86,8 +87,13 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
     private Dictionary<string, JsonElement> FieldsOf(JsonElement line)
     {
         var fields = line.EnumerateObject().ToDictionary(one => one.Name, one => one.Value, StringComparer.OrdinalIgnoreCase);
-        if (!fields.ContainsKey("name") || !fields.ContainsKey("state") || fields.Keys.Except(Known, fields.Comparer).Any())
+        if (!fields.ContainsKey("name") || !fields.TryGetValue("state", out var state)
+            || fields.Keys.Except(Known, fields.Comparer).Any())
             throw new FormatException("It needs the fields name and state, and may have only kind and version besides.");
+        if (fields.TryGetValue("tabs", out var tabs) && $"{tabs}" != $"{state.GetRawText().Count('\t')}")
+            throw new FormatException(
+                "Its state has lost the tabs that stand for the comparers of its sets and dictionaries: import the line as it "
+                + "was exported. To use the comparers of the initializers instead, remove the field tabs.");
         return fields.TryGetValue("kind", out var named) && named.ToString() != kind.Name
             ? throw new FormatException($"It is an actor of the kind '{named}', not of {kind.Name}.")
             : fields;

@@ -132,7 +132,7 @@ internal sealed class ChangedMembers(
             if (isSame || !IsSteady!(getter)) continue;
             var absent = type.Members.Select(one => one.Property.Name).Where(one => !members.ContainsKey(one)).ToArray();
             return $"{name}.{property.Name} is computed, and would get another value (remove it from the line"
-                + (absent.Length > 0 ? $", and write its data as {string.Join(" or ", absent)})" : ")");
+                + (absent.Length > 0 ? $", and write its sources; the line lacks {string.Join(", ", absent)})" : ")");
         }
 
         return null;

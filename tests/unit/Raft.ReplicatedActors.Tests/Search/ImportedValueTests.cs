@@ -35,6 +35,11 @@ public sealed class ImportedValueTests
     [InlineData("Stage", "'Paid'", "1")]
     [InlineData("Named", "'Paid'", "'Paid'")]
     [InlineData("Weight", "0.10000000000000001", "0.1")]
+    [InlineData("Weight", "'12.50'", "12.5")]
+    [InlineData("Weight", "'NaN'", "'NaN'")]
+    [InlineData("Credits", "{'Ann':'12','Bob':5.0,'Cy':1e2}", "{'Ann':12,'Bob':5,'Cy':100}")]
+    [InlineData("Paid", "{'No':'7' , '$type':'card','Until':'2027-01-05'}", "{'$type':'card','No':7,'Until':'2027-01-05'}")]
+    [InlineData("Cache", "null", null)]
     [InlineData("Notes", "null", "null")]
     [InlineData("Age", "'9.00:00:00'", null)]
     [InlineData("Tags", "[]", "[]")]
@@ -48,7 +53,12 @@ public sealed class ImportedValueTests
 
     [Theory]
     [InlineData("'Tags':['gift']", "Order.Tags is computed")]
-    [InlineData("'Price':19.99", "write its data as")]
+    [InlineData("'Price':19.99", "the line lacks")]
+    [InlineData("'Cache':5", "Order.Cache has [JsonIgnore]")]
+    [InlineData("'Credits':{'Ann':1.5}", "Order.Credits needs a whole number")]
+    [InlineData("'Credits':{'Ann':3000000000}", "Order.Credits needs a whole number")]
+    [InlineData("'Credits':{'Ann':'007'}", "Order.Credits needs a whole number")]
+    [InlineData("'Seats':{'5.0':1}", "A key of Order.Seats must be written as 5.")]
     [InlineData("'Lines':null", "Order.Lines has no setter, so it can't be null: write []")]
     [InlineData("'Visits':null", "write {}")]
     [InlineData("'At':'05/01/2027'", "Order.At needs a date such as")]
@@ -83,6 +93,18 @@ public sealed class ImportedValueTests
     }
 
     [Fact]
+    public async Task An_export_that_has_lost_a_comparer_by_reformatting_is_refused()
+    {
+        _things.Change("a", order => order.Credits = new(StringComparer.InvariantCultureIgnoreCase) { ["Ann"] = 1 });
+        var line = (await _things.Bank.Inspector.States.ExportAsync("Thing").SingleAsync()).Line;
+
+        await ImportAsync(line);
+        var refusal = await Assert.ThrowsAsync<FormatException>(() => ImportAsync(JsonNode.Parse(line)!.ToJsonString()));
+
+        Assert.Contains("has lost the tabs", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_local_date_of_an_export_stays_local()
     {
         await ImportAsync(
@@ -108,6 +130,11 @@ public sealed class ImportedValueTests
     private Task<ImportResult> ImportAsync(params string[] lines) =>
         _things.Bank.Inspector.States.ImportAsync("Thing", lines.Select(Quoted));
 
+    [JsonDerivedType(typeof(Card), "card")]
+    internal abstract record Payment;
+
+    internal sealed record Card(int No, DateOnly Until) : Payment;
+
     internal sealed class Order
     {
         private readonly List<string> _tags = [];
@@ -122,6 +149,9 @@ public sealed class ImportedValueTests
         public Dictionary<string, int> Credits { get; set; } = new(StringComparer.OrdinalIgnoreCase);
         public StoredDictionary<DateTime, int> Days { get; } = [];
         public StoredDictionary<decimal, int> Prices { get; } = [];
+        public Dictionary<long, int> Seats { get; set; } = [];
+        public Payment? Paid { get; set; }
+        [JsonIgnore] public int? Cache { get; set; }
         public double Weight { get; set; }
         public List<string>? Notes { get; set; } = [];
         public Dictionary<DateTimeOffset, List<Stage>> Visits { get; } = [];

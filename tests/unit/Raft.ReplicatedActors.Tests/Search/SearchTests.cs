@@ -123,7 +123,7 @@ public sealed class SearchTests
 
     [Theory]
     [InlineData("""{"name":"b","state":{"rank":1}}""", "has no member rank")]
-    [InlineData("""{"name":"b","state":{"Rank":"x"}}""", "does not fit Thing")]
+    [InlineData("""{"name":"b","state":{"Rank":"x"}}""", "Note.Rank needs a whole number")]
     [InlineData("""{"name":"b","state":null}""", "is null")]
     [InlineData("""{"name":"a","state":{}}""", "has the name 'a' too")]
     [InlineData("""{"name":"","state":{}}""", "1 to 255 characters")]
