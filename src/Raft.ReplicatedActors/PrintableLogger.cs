@@ -22,11 +22,22 @@ internal sealed class PrintableLogger(ILogger inner) : ILogger
         inner.Log(logLevel, eventId, printable, exception, (_, _) => Readable.Printable(text));
     }
 
-    /// <summary>An exception keeps its lines, and also its type unless something in them must be escaped.</summary>
+    /// <summary>An exception keeps the lines of its stack, and also its type unless something must be escaped.</summary>
     private static Exception? Printable(Exception? thrown)
     {
         var text = UserCode.OrDefault(() => thrown?.ToString().ReplaceLineEndings("\n").Replace('\t', ' '));
-        var printable = string.Join('\n', text?.Split('\n').Select(Readable.Printable) ?? []);
-        return text is null || printable == text ? thrown : new ActorFailedException(printable);
+        var lines = UserCode.OrDefault(() => WithMessagesOf(thrown, text)?.Split('\n'));
+        var printable = string.Join('\n', lines?.Select(Readable.Printable) ?? []);
+        return lines is null || printable == text ? thrown : new ActorFailedException(printable);
+    }
+
+    /// <summary>A message may quote a user's text, so it stays on one line.</summary>
+    private static string? WithMessagesOf(Exception? thrown, string? text)
+    {
+        if (thrown?.Message.ReplaceLineEndings("\n").Replace('\t', ' ') is { } message && message.Contains('\n'))
+            text = text?.Replace(message, Readable.Printable(message), StringComparison.Ordinal);
+        if (thrown is AggregateException all)
+            return all.InnerExceptions.Aggregate(text, (rest, one) => WithMessagesOf(one, rest));
+        return thrown is null ? text : WithMessagesOf(thrown.InnerException, text);
     }
 }

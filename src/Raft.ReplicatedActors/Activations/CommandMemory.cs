@@ -1,4 +1,6 @@
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -8,7 +10,7 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activation> wake)
 {
     /// <summary>The stored state, its object, the buffer for the new state, and that state.</summary>
-    private const long OfHandler = 2 + (2 * GroupMemory.ObjectPerByte);
+    private const long OfHandler = 2 + (2 * ObjectSize.PerByte);
 
     /// <summary>The states before and after a decision that is not applied yet.</summary>
     private const long OfDecision = 2;
@@ -22,7 +24,7 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     public bool Admits(ActorJob job)
     {
         var activation = job.Activation;
-        var bytes = WeightOf(Math.Max(job.GrowsTo, activation.Tentative?.State.Length ?? 0), activation, OfHandler);
+        var bytes = WeightOf(Math.Max(job.GrowsTo, SizeOf(activation.Tentative)), activation, OfHandler);
         var isAwaited = job.Call.Chain.Count > 0 || job.Inner is not null || job.Resumed is not null;
         if (Memory.TryHold(ref activation.Bytes, bytes, isAwaited)) return true;
         if (activation.Unsettled > 0) return false;
@@ -50,7 +52,7 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     public int Keep(ActorJob job)
     {
         var (activation, sent) = (job.Activation, SentBy(job));
-        var size = Math.Max(job.After?.State.Length ?? 0, sent);
+        var size = Math.Max(SizeOf(job.After), sent);
         var bytes = WeightOf(size, activation, OfHandler);
         if (bytes > activation.Bytes && !Memory.TryHold(ref activation.Bytes, bytes, isAwaited: job.Call.Chain.Count > 0))
         {
@@ -75,6 +77,10 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     /// <summary>Returns what a job that has returned stores or sends; 0 if that is little. Any thread may ask.</summary>
     public static int LargeSizeOf(ActorJob job) =>
         Math.Max(job.After?.State.Length is int bytes and > SmallBytes ? bytes : 0, SentBy(job));
+
+    /// <summary>A state of many small objects counts as a longer one.</summary>
+    private static int SizeOf(ActorRecord? actor) =>
+        (int)Math.Min(ObjectSize.Of(actor.GetValueOrDefault().State.Span) / ObjectSize.PerByte, int.MaxValue);
 
     private static int SentBy(ActorJob job) =>
         job.Change is { Steps.Count: > 0 } change && change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;

@@ -14,6 +14,9 @@ internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, 
 {
     public SlotRoutes Routes { get; init; } = new();
 
+    /// <summary>The budget that large pages draw on.</summary>
+    public HeapBudget Heap { get; init; } = HeapBudget.OfProcess;
+
     public GroupCount Count => count;
 
     public SlotRetryOptions Retry => retry;

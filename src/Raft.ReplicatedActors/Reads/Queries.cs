@@ -31,9 +31,6 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     public const int MaxWaiting = 1024;
     private const int MaxPending = 16_384;
 
-    /// <summary>The stored state and its object.</summary>
-    private const long BytesPerByte = 1 + GroupMemory.ObjectPerByte;
-
     private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, JobQueue<QueryJob>? Waiting)> _busy = [];
     private int _pending;
     private long _jobs;
@@ -87,7 +84,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         // The state is the one at which the node may answer; later a snapshot may be half restored.
         var (actor, held) = (store.Actors.Find(lane.Key), 0L);
-        var bytes = Math.Min(BytesPerByte * (actor?.State.Length ?? 0), scheduler.Host.Heap.MaxWeight);
+        var state = actor.GetValueOrDefault().State.Span;
+        var bytes = Math.Min(state.Length + ObjectSize.Of(state), scheduler.Host.Heap.MaxWeight);
         _pending++;
         var hasRoom = scheduler.Memory.TryHold(ref held, bytes, isAwaited: call.Chain.Count > 0);
         if (!hasRoom && !scheduler.Memory.MayOverdraw(call))

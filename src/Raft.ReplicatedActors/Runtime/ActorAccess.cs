@@ -21,7 +21,12 @@ internal sealed class ActorAccess
     {
         Names = [.. Enumerable.Range(0, actors.Count.Value).Select(nameOf)];
         var retry = new SlotRetryOptions(settings.Client.RequestTimeout, () => process.Now, process.PauseAsync);
-        Router = new Router(actors.Count, clientOf, retry) { Routes = routes, MaxCommandBytes = settings.Client.MaxCommandBytes };
+        Router = new Router(actors.Count, clientOf, retry)
+        {
+            Routes = routes,
+            MaxCommandBytes = settings.Client.MaxCommandBytes,
+            Heap = actors.Heap,
+        };
         Meter = new CallMeter(actors.Catalog, Names, settings.NodeId.Value, () => process.Now);
         Client = new ActorClient(actors.Catalog, Router, Meter, actors.Count)
         {

@@ -16,7 +16,7 @@ public sealed record FoundActor<TActor, TState>([property: JsonIgnore] TActor Ac
 /// <summary>Some of the actors that a search finds.</summary>
 /// <typeparam name="TActor">A reference to an actor.</typeparam>
 /// <typeparam name="TState">The type of the states.</typeparam>
-/// <param name="Items">The actors. With a predicate there may be fewer than were asked for, although more follow.</param>
+/// <param name="Items">The actors. With a predicate or large states there may be fewer, although more follow.</param>
 /// <param name="Continuation">Gets the next page; null after the last. It has the last item's name and indexed value.</param>
 public sealed record SearchPage<TActor, TState>(IReadOnlyList<FoundActor<TActor, TState>> Items, string? Continuation)
 {

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Search;
@@ -13,6 +14,8 @@ internal interface IStateSource
 internal interface IKindStates
 {
     string Kind { get; }
+
+    HeapBudget Heap { get; }
 
     /// <summary>
     /// Returns all matches, as they are needed. The limit of the search says only how many that are likely to be.

@@ -61,7 +61,7 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
     }
 
     /// <summary>Gets one page. Any process can go on from it, at any later time.</summary>
-    /// <param name="size">The maximum number of actors, from 1 to 10,000.</param>
+    /// <param name="size">The maximum number of actors, from 1 to 10,000. A page of large states has fewer.</param>
     /// <param name="continuation">What a neighbouring page has for it; null for the first page.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="ArgumentException">The continuation is of another search, or a deploy has changed the index.</exception>
@@ -75,13 +75,15 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
         search.Limit = size + 1;
         var (items, tested, hasMore) = (new List<FoundActor<TActor, TState>>(), 0L, false);
         StateMatch? first = null, last = null;
+        using var memory = new PageMemory(states.Heap);
         await foreach (var match in states.FindAsync(search, cancellationToken).ConfigureAwait(false))
         {
             // The caller can read a continuation, so it names only an actor that the caller has got.
             hasMore = (ExceedsBudget(++tested) && items.Count > 0) || (items.Count == size && Plan.Predicate is null);
-            if (hasMore) break;
+            if (hasMore |= memory.IsFull) break;
             if (Accept(states, match) is not { } found) continue;
             if (hasMore = items.Count == size) break;
+            memory.Add(match.Found.State.Span);
             items.Add(found);
             (first, last) = (first ?? match, match);
         }

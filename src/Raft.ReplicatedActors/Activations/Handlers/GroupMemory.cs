@@ -13,9 +13,6 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <param name="turns">The state machine's turns.</param>
 internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
 {
-    /// <summary>About how many times larger an object is than its JSON.</summary>
-    public const long ObjectPerByte = 3;
-
     /// <summary>A holder that has this many bytes gets no more.</summary>
     private const long Closed = -1;
 

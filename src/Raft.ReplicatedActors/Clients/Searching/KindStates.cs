@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Raft.Actors.Formatting;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
@@ -30,6 +31,8 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
 
     /// <summary>The filters of the program, and the actors' class for them; null for the library's own reads.</summary>
     public (ActorFilters Filters, Type Actor)? Guard { get; init; }
+
+    public HeapBudget Heap => router.Heap;
 
     /// <summary>The client of the references in the states.</summary>
     public IActorClient? Client { get; init; }

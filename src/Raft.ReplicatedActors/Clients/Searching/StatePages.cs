@@ -123,7 +123,7 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
         former.Held?.Dispose();
         for (var began = router.Retry.Clock(); ; await router.Retry.Pause(RetryPause, stop).ConfigureAwait(false))
         {
-            if (HeapBudget.OfProcess.TryHold(HeapHolder.Pages, BytesPerByte * length, isAwaited: true) is { } held)
+            if (router.Heap.TryHold(HeapHolder.Pages, BytesPerByte * length, isAwaited: true) is { } held)
             {
                 _largest[group] = (length, held);
                 return;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -28,6 +29,42 @@ public sealed class HeapBudgetTests
         _things.Pass(TimeSpan.Zero);
 
         Assert.Equal((0, 0), (_heap[HeapHolder.IdleActors], _heap[HeapHolder.Handlers]));
+    }
+
+    [Fact]
+    public void A_state_of_many_small_objects_counts_as_about_what_they_take()
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var index = new Dictionary<string, List<int>>(capacity: 10_000);
+        for (var i = 0; i < 10_000; i++) index[$"k{i}"] = [i];
+        var taken = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        _things.Change("a", box => box.Index = index);
+
+        Assert.InRange(_heap[HeapHolder.IdleActors], taken / 2, 2 * taken);
+    }
+
+    [Fact]
+    public void A_page_of_large_states_ends_early_and_the_next_ones_have_the_rest()
+    {
+        Fill(5);
+
+        var first = Deployments.Now(_things.All.PageAsync(5));
+        var second = Deployments.Now(_things.All.PageAsync(5, first.Continuation));
+
+        Assert.Equal(["b0", "b1", "b2", "b3"], first.Items.Concat(second.Items).Select(found => found.Name));
+        Assert.NotNull(second.Continuation);
+    }
+
+    [Fact]
+    public void A_large_page_is_refused_while_other_work_has_the_room()
+    {
+        for (var i = 0; i < 10; i++) _things.Change($"b{i}", box => box.Grow(Large / 5));
+        _heap.Add(HeapHolder.Pages, _heap.Max);
+
+        Assert.Throws<OverloadedException>(() => Deployments.Now(_things.All.PageAsync(10)));
+
+        Assert.Equal(_heap.Max, _heap[HeapHolder.Pages]);
     }
 
     [Theory]
@@ -153,10 +190,10 @@ public sealed class HeapBudgetTests
     {
         var lines = new Lines();
 
-        ActorLog.HandlerFailed(new PrintableLogger(lines), new IOException("\u001b[2J"), "Box/a\r\n\u202eb");
+        ActorLog.HandlerFailed(new PrintableLogger(lines), new IOException("\u001b[2J\nfail:"), "Box/a\r\n\u202eb");
 
         Assert.StartsWith(@"A handler of Box/a\u000d\u000a\u202eb failed", lines.Text, StringComparison.Ordinal);
-        Assert.Contains(@"IOException: \u001b[2J", lines.Text, StringComparison.Ordinal);
+        Assert.Contains(@"IOException: \u001b[2J\u000afail:", lines.Text, StringComparison.Ordinal);
     }
 
     private void Fill(int actors)
@@ -173,6 +210,8 @@ public sealed class HeapBudgetTests
     internal sealed class Box
     {
         public int Count { get; set; }
+
+        public Dictionary<string, List<int>> Index { get; set; } = [];
         public string Text { get; set; } = "";
         public StoredList<Row> Rows { get; } = [];
 

@@ -80,7 +80,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         Machine = NewMachine();
         _node?.Start(Machine);
         _meter = new CallMeter(_catalog, [.. Enumerable.Repeat(group, groups?.Length ?? 1)], "n1", () => Now);
-        var client = new ActorClient(_catalog, Routers.Of(groups ?? [this]), _meter, _count);
+        var client = new ActorClient(_catalog, Routers.Of(groups ?? [this], heap), _meter, _count);
         Inspector = new ActorInspector(
             _catalog, [group], Routers.Of([this]), _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(

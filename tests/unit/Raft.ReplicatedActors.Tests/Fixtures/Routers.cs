@@ -1,4 +1,5 @@
 using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 
@@ -10,6 +11,6 @@ internal static class Routers
     /// <summary>A request that would have to wait fails at once.</summary>
     public static SlotRetryOptions NoWait { get; } = new(TimeSpan.Zero, () => TimeSpan.Zero, (_, _) => Task.CompletedTask);
 
-    public static Router Of(IReadOnlyList<IRaftClient> groups) =>
-        new(new GroupCount(groups.Count), group => groups[group], NoWait);
+    public static Router Of(IReadOnlyList<IRaftClient> groups, HeapBudget? heap = null) =>
+        new(new GroupCount(groups.Count), group => groups[group], NoWait) { Heap = heap ?? HeapBudget.Ample };
 }
