@@ -72,8 +72,9 @@ internal static class ActorFindings
                 "Read the errors with raft messages --status parked. Remove their cause, then use raft messages resend.");
         if (kind.FailedMessages.Refused > 0)
             yield return Messages.Warning(
-                Has(kind.FailedMessages.Refused, "refused, which no sender got back"),
-                "Read the reasons with raft messages --status refused. Remove their cause, then use raft messages resend.");
+                Has(kind.FailedMessages.Refused, "refused"),
+                "Read the reasons with raft messages --status refused. Remove their cause, then use raft messages resend. If a "
+                + "sender has its ifRefused, undo the steps instead, and discard the message.");
         if (waiting > 0)
             yield return Messages.Warning(
                 Has(waiting, "waiting for a build that knows the type and can read the state") + (parked > 0 ? "" : held),

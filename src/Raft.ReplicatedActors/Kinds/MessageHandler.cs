@@ -98,7 +98,8 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
 
     public override IEnumerable<Type> Types => Result is null ? [typeof(TMessage)] : [typeof(TMessage), Result];
 
-    public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => codec.WriteShared((TMessage)message);
+    public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) =>
+        codec.WriteShared((TMessage)message, WrittenAs.Arguments);
 
     public override object Decode(IRaftCodec codec, ReadOnlyMemory<byte> message) => Read(codec, message)!;
 

@@ -30,7 +30,8 @@ internal static class Outcomes
     public static Outcome Unknown(Call call, int version) => new()
     {
         Refused = $"{call.Kind} does not handle {(call.FullType.Contains('<') ? call.FullType : call.Type)} in version "
-            + $"{version} of its group. If it is new, raise the version when all nodes run the new program.",
+            + $"{version} of its group. If it is new, raise the version when all nodes run the new program. If it was "
+            + "renamed, give it its former name with [StoredName].",
         Setback = call.Type.EndsWith(TooLarge, StringComparison.Ordinal) ? Setback.None : Setback.Unsupported,
     };
 

@@ -92,8 +92,10 @@ internal static class Doubts
         if (shape is null && type.IsInterface && CollectionShape.Of(type) is null) return null;
         return value =>
         {
-            if (KeyComparison.Of(value) is not { } keys || keys == shape?.Implied) return;
-            if (shape?.Ignores(keys, value) == true) return;
+            if (KeyComparison.Of(value) is not { } keys) return;
+            if (JsonOutput.Purpose == WrittenAs.Arguments && shape is not null && !keys.IsSorted && HashOrder.IsOrderOf(value))
+                JsonOutput.Sort();
+            if (keys == shape?.Implied || shape?.Ignores(keys, value) == true) return;
             if (shape is not null && keys.Mark > 0) JsonOutput.Mark(keys.Mark);
             else if (keys.Comparer is not null) JsonOutput.Doubt();
         };

@@ -21,7 +21,7 @@ internal sealed class JsonOutput
     private static JsonOutput? _idle;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
-    private readonly List<(int Offset, int Tabs)> _marks = [];
+    private readonly List<(int Offset, int Tabs, bool IsSorted)> _marks = [];
     private readonly Utf8JsonWriter _writer;
     private bool _isInDoubt;
     private bool _hasOptionalFields;
@@ -41,12 +41,16 @@ internal sealed class JsonOutput
     /// <summary>What <see cref="LazyMembers"/> go by.</summary>
     public static WrittenAs Purpose => _current?._purpose ?? WrittenAs.Value;
 
+    private int Offset => (int)_writer.BytesCommitted + _writer.BytesPending;
+
     /// <summary>The value has something that only a comparison can judge.</summary>
     public static void Doubt() => _current?._isInDoubt = true;
 
     /// <summary>Gives the collection that is written next a mark of <see cref="KeyComparison"/>.</summary>
-    public static void Mark(int tabs) =>
-        _current?._marks.Add(((int)_current._writer.BytesCommitted + _current._writer.BytesPending, tabs));
+    public static void Mark(int tabs) => _current?._marks.Add((_current.Offset, tabs, IsSorted: false));
+
+    /// <summary>Frees the collection that is written next of its <see cref="HashOrder"/>.</summary>
+    public static void Sort() => _current?._marks.Add((_current.Offset, Tabs: 0, IsSorted: true));
 
     public static byte[] Write<T>(
         T value, JsonTypeInfo<T> json, bool hasOptionalFields, out bool isInDoubt, WrittenAs purpose = WrittenAs.Value)
@@ -92,12 +96,18 @@ internal sealed class JsonOutput
     {
         var json = _bytes.WrittenSpan;
         var marked = new ArrayBufferWriter<byte>(json.Length + _marks.Sum(mark => mark.Tabs));
-        var copied = 0;
-        foreach (var (offset, tabs) in _marks)
+        var (copied, sorted) = (0, new Stack<int>());
+        foreach (var (offset, tabs, isSorted) in _marks)
         {
             // A program's converter may have written the collection elsewhere, and then no bracket follows.
             var bracket = offset < json.Length && json[offset] == ',' ? offset + 1 : offset;
             if (bracket < copied || bracket >= json.Length || json[bracket] is not ((byte)'[' or (byte)'{')) continue;
+            if (isSorted)
+            {
+                sorted.Push(marked.WrittenCount + bracket - copied);
+                continue;
+            }
+
             marked.Write(json[copied..(bracket + 1)]);
             marked.GetSpan(tabs)[..tabs].Fill(KeyComparison.Tab);
             marked.Advance(tabs);
@@ -105,7 +115,11 @@ internal sealed class JsonOutput
         }
 
         marked.Write(json[copied..]);
-        return marked.WrittenSpan.ToArray();
+        var written = marked.WrittenSpan.ToArray();
+
+        // The inner ones come first, so each is still in its place.
+        foreach (var bracket in sorted) HashOrder.Sort(written.AsMemory(bracket));
+        return written;
     }
 
     /// <summary>Refuses a value before its buffer is allocated. The writer asks for three bytes for each character.</summary>
@@ -135,6 +149,7 @@ internal interface ILimitsValues
 internal enum WrittenAs
 {
     Value,
+    Arguments,
     State,
     Hash,
 }

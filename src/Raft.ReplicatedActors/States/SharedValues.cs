@@ -10,8 +10,8 @@ namespace Raft.ReplicatedActors.States;
 /// </summary>
 internal static class SharedValues
 {
-    public static ReadOnlyMemory<byte> WriteShared<T>(this IRaftCodec codec, T value) =>
-        codec is StateCodec checking ? checking.WriteMessage(value) : codec.Write(value);
+    public static ReadOnlyMemory<byte> WriteShared<T>(this IRaftCodec codec, T value, WrittenAs purpose = WrittenAs.Value) =>
+        codec is StateCodec checking ? checking.WriteMessage(value, purpose) : codec.Write(value);
 
     public static T ReadShared<T>(this IRaftCodec codec, ReadOnlyMemory<byte> bytes) =>
         Written.TryGet<T>(bytes, out var value) ? value : codec.Read<T>(new ReadOnlySequence<byte>(bytes));

@@ -48,15 +48,15 @@ internal sealed class StateCodec : IStateCodec
             return;
         }
 
-        bytes.Write(WriteChecked(value, isState: false, out _));
+        bytes.Write(WriteChecked(value, WrittenAs.Value, out _));
     }
 
     /// <inheritdoc cref="SharedValues"/>
-    public ReadOnlyMemory<byte> WriteMessage<T>(T value)
+    public ReadOnlyMemory<byte> WriteMessage<T>(T value, WrittenAs purpose)
     {
         if (_json is null) return Plain.Write(value);
 
-        var written = WriteChecked(value, isState: false, out var needsNoCopy);
+        var written = WriteChecked(value, purpose, out var needsNoCopy);
         return needsNoCopy ? Written.From(value, written) : written;
     }
 
@@ -78,7 +78,7 @@ internal sealed class StateCodec : IStateCodec
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
-        var written = WriteChecked(state, isState: true, out _);
+        var written = WriteChecked(state, WrittenAs.State, out _);
         return unknown is UnknownMembers members ? members.AddTo(written, KnownOf<T>(members), IsAfterCommit) : written;
     }
 
@@ -130,14 +130,13 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>
     /// The one way of every value. Reading it back costs more than writing it, so that is left out where its type has a proof.
     /// </summary>
-    private byte[] WriteChecked<T>(T value, bool isState, out bool needsNoCopy, bool hasOptionalFields = false)
+    private byte[] WriteChecked<T>(T value, WrittenAs purpose, out bool needsNoCopy, bool hasOptionalFields = false)
     {
-        var graph = _json!.GraphOf(typeof(T));
+        var (graph, isState) = (_json!.GraphOf(typeof(T)), purpose == WrittenAs.State);
         byte[] written;
         bool isInDoubt;
         try
         {
-            var purpose = isState ? WrittenAs.State : WrittenAs.Value;
             written = JsonOutput.Write(value, (JsonTypeInfo<T>)graph.Contract, hasOptionalFields, out isInDoubt, purpose);
         }
         catch (Exception e) when (WriteFailures.Is(e))
@@ -162,7 +161,7 @@ internal sealed class StateCodec : IStateCodec
         if (!graph.HasOptionalFields || hasOptionalFields) return isKept ? written : throw new ActorDefinitionException(why!);
         try
         {
-            return WriteChecked(value, isState, out _, hasOptionalFields: true);
+            return WriteChecked(value, purpose, out _, hasOptionalFields: true);
         }
         catch (ActorDefinitionException) when (why is null)
         {

@@ -36,6 +36,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         ? _recorded ?? LazyInitializer.EnsureInitialized(ref _recorded, () => new RecordedCalls(sender, record, Attempts))
         : null;
 
+    /// <summary>A <c>Once</c> stores its own value, and its function does not run again.</summary>
+    private RecordedCalls? RecordedReads => job.IsEnded || OnceScope.Of(job) is not null ? null : Recorded;
+
     /// <summary>Only for the handler of a command.</summary>
     private CallAttempts Attempts =>
         _attempts ?? LazyInitializer.EnsureInitialized(ref _attempts, () => new CallAttempts((ActorJob)job, RequireOpen));
@@ -70,7 +73,15 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         where TActor : ReplicatedActor => Outside.GetPositionAsync<TActor>(name, after, cancellationToken);
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor => Outside.ListAsync<TActor>(prefix, after, Or(cancellationToken));
+        where TActor : ReplicatedActor
+    {
+        var (outside, stop) = (Outside, Or(cancellationToken));
+        return RecordedReads is { } recorded
+            ? recorded.ListAsync(Catalog.KindOf(Callee<TActor>.Type).Name, prefix, after, List)
+            : List(after);
+
+        IAsyncEnumerable<string> List(string last) => outside.ListAsync<TActor>(prefix, last, stop);
+    }
 
     public ValueTask<IKindStates> StatesOfAsync(Type actor, Type state, CancellationToken cancellationToken) =>
         Elsewhere().StatesOfAsync(actor, state, cancellationToken);
@@ -81,8 +92,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var endPause = job.Host.Runner.BeginPause();
         try
         {
-            var recorded = job.IsEnded || OnceScope.Of(job) is not null ? null : Recorded;
-            return await (recorded?.SearchAsync(question, ask) ?? ask()).ConfigureAwait(false);
+            return await (RecordedReads?.SearchAsync(question, ask) ?? ask()).ConfigureAwait(false);
         }
         finally
         {

@@ -3,6 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -70,15 +71,8 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         }
     }
 
-    public async Task<Outcome> AskAsync(Call query, Func<Task<Outcome>> ask)
-    {
-        var asked = Steps.Of(StepKind.Query, query, MethodOf(query));
-        if (record.Claim(asked, query) is { } claimed) return await ReplayAsync(claimed).ConfigureAwait(true);
-        var outcome = await ask().ConfigureAwait(true);
-        if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
-        record.Add(asked, outcome);
-        return outcome;
-    }
+    public Task<Outcome> AskAsync(Call query, Func<Task<Outcome>> ask) =>
+        AskAsync(Steps.Of(StepKind.Query, query, MethodOf(query)), query, ask);
 
     /// <summary>A search counts as a query of an actor without a name.</summary>
     public async Task<CoveredPages> SearchAsync(SearchStates question, Func<Task<CoveredPages>> ask)
@@ -89,6 +83,33 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         var pages = await ask().ConfigureAwait(false);
         record.Add(asked, Outcomes.Done(pages.ToByteArray()));
         return pages;
+    }
+
+    /// <summary>So does each page of a list.</summary>
+    public async IAsyncEnumerable<string> ListAsync(
+        string kind, string prefix, string after, Func<string, IAsyncEnumerable<string>> listAfter)
+    {
+        while (true)
+        {
+            var query = new Call { Kind = kind, Message = new ListActors { Prefix = prefix, After = after }.ToByteString() };
+            var asked = Steps.Of(StepKind.Query, query, nameof(ListAsync));
+            var answer = await AskAsync(asked, query, PageAsync).ConfigureAwait(true);
+            var page = ActorList.Parser.ParseFrom(answer.Result).Actors;
+            foreach (var actor in page) yield return after = actor.Name;
+            if (page.Count < ActorListing.PageSize) yield break;
+        }
+
+        async Task<Outcome> PageAsync()
+        {
+            var page = new ActorList();
+            await foreach (var name in listAfter(after).ConfigureAwait(true))
+            {
+                page.Actors.Add(new ActorInGroup { Name = name });
+                if (page.Actors.Count == ActorListing.PageSize) break;
+            }
+
+            return Outcomes.Done(page.ToByteArray());
+        }
     }
 
     /// <summary>The first run gets the stored copy too, so that no run sees more of the value than another.</summary>
@@ -112,6 +133,15 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         }
 
         return results.Read<T>(Outcomes.ResultOf(outcome), new Once());
+    }
+
+    private async Task<Outcome> AskAsync(RecordStep asked, Call query, Func<Task<Outcome>> ask)
+    {
+        if (record.Claim(asked, query) is { } claimed) return await ReplayAsync(claimed).ConfigureAwait(true);
+        var outcome = await ask().ConfigureAwait(true);
+        if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
+        record.Add(asked, outcome);
+        return outcome;
     }
 
     private MessageHandler HandlerOf(Call call) => job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!;

@@ -58,7 +58,7 @@ internal sealed class RunStep(RecordStep step)
 
     public override string ToString() => Step.Describe() + ": " + (IsLost ? "answered" : Answer switch
     {
-        null => "no answer",
+        null => "sent, and may be in effect",
         { HasResult: true } => "done",
         { IsHalfDone: true } => "half done",
         _ => Answer.IsFinal() ? "refused" : "failed",

@@ -23,14 +23,13 @@ internal static class Steps
         var step = new RecordStep { Kind = kind, Actor = ActorKey.Of(call.Kind, call.Name), Method = method };
         (step.Shape, step.Hash) = (call.ShapeId, XxHash3.HashToUInt64(message, seed));
         step.Text = message.Length <= TextBytes ? call.Message : ByteString.CopyFrom(message[..TextBytes]);
-        if (message is [(byte)'{', ..]) AddArguments(step, message, seed);
+        if (message is [(byte)'{', ..]) step.Values = HashValues(message, seed);
         return step;
     }
 
-    /// <summary>A build may add or remove a parameter. Then only the arguments that both builds have are compared.</summary>
-    public static bool HasArgumentsOf(this RecordStep step, RecordStep other) => step.Hash == other.Hash
-        || (step.Shape != other.Shape && step.Arguments.Count > 0 && other.Arguments.Count > 0
-            && (step.Arguments.All(other.Arguments.Contains) || other.Arguments.All(step.Arguments.Contains)));
+    /// <summary>A member that only one of two builds has makes no difference if it is false, 0, null or empty.</summary>
+    public static bool HasArgumentsOf(this RecordStep step, RecordStep other) =>
+        step.Hash == other.Hash || (step.Shape != other.Shape && step.Values != 0 && step.Values == other.Values);
 
     public static string Describe(this RecordStep step) => step.Method.Length == 0
         ? "a command under release 0.5"
@@ -45,24 +44,46 @@ internal static class Steps
 
     public static ulong Hash(string text) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text));
 
-    private static void AddArguments(RecordStep step, ReadOnlySpan<byte> message, long seed)
+    /// <returns>0 if the program has a codec of its own.</returns>
+    private static ulong HashValues(ReadOnlySpan<byte> message, long seed)
     {
         try
         {
-            var json = new Utf8JsonReader(message);
+            var json = new Utf8JsonReader(message, new JsonReaderOptions { MaxDepth = int.MaxValue });
             json.Read();
-            step.Arguments.Add((ulong)seed);
-            while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
-            {
-                var start = (int)json.TokenStartIndex;
-                json.Skip();
-                step.Arguments.Add(XxHash3.HashToUInt64(message[start..(int)json.BytesConsumed]));
-            }
+            return XxHash3.HashToUInt64("values"u8, seed + (long)HashValue(ref json));
         }
         catch (JsonException)
         {
-            // The program has a codec of its own.
-            step.Arguments.Clear();
+            return 0;
+        }
+    }
+
+    /// <summary>Returns 0 for an empty value. The members of an object count in any order.</summary>
+    private static ulong HashValue(ref Utf8JsonReader json)
+    {
+        var hash = 0UL;
+        switch (json.TokenType)
+        {
+            case JsonTokenType.StartObject:
+                while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
+                {
+                    var name = json.ValueSpan;
+                    json.Read();
+                    if (HashValue(ref json) is not 0 and var value) hash += XxHash3.HashToUInt64(name, (long)value);
+                }
+
+                return hash;
+            case JsonTokenType.StartArray:
+                while (json.Read() && json.TokenType != JsonTokenType.EndArray)
+                    hash = XxHash3.HashToUInt64(","u8, (long)((31 * hash) + HashValue(ref json)));
+                return hash;
+            case JsonTokenType.String when json.ValueSpan.Length > 0:
+            case JsonTokenType.Number when json.ValueSpan.ContainsAnyExcept("0."u8):
+            case JsonTokenType.True:
+                return XxHash3.HashToUInt64(json.ValueSpan, (long)json.TokenType);
+            default:
+                return 0;
         }
     }
 }

@@ -62,7 +62,7 @@ public sealed class CallGuide
         public async Task Charge(decimal amount)
         {
             var payments = new Provider();
-            await payments.ChargeAsync(amount, key: Context.NewGuid());
+            await Context.Once("charge", () => payments.ChargeAsync(amount, key: Context.NewGuid()));
         }
 
         public async Task Transfer(string from, string to, decimal amount)

@@ -32,7 +32,7 @@ public sealed class ActorFindingsTests
         var finding = Assert.Single(ActorFindings.Of(With(new(0, 0, 0, 0) { Refused = 2 })));
 
         Assert.Equal(Severity.Warning, finding.Severity);
-        Assert.Equal("Mail has 2 messages refused, which no sender got back.", finding.What);
+        Assert.Equal("Mail has 2 messages refused.", finding.What);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class ParkingTests : WorkerTests
             """it sends Add {"Count":12} to Worker/shop where its earlier run sent Add {"Count":10} to Worker/shop""",
             parked.Error);
         Assert.Contains("Context.Once", parked.Error);
-        Assert.Equal(["""Add {"Count":10} to Worker/shop: no answer"""], parked.Steps);
+        Assert.Equal(["""Add {"Count":10} to Worker/shop: sent, and may be in effect"""], parked.Steps);
         Assert.EndsWith(parked.Error, Thrown<ActorFailedException>(call));
         Assert.Equal((FailedMessageStatus.Parked, 10, 0), (parked.Status, CountOf("shop"), CountOf("stock")));
         Assert.Equal(1, Now(Get("ann").AskAsync(new Add(1))));

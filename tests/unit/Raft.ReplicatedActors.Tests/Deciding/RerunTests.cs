@@ -166,8 +166,33 @@ public sealed class RerunTests : WorkerTests
     [InlineData("""{"A":1,"B":0}""", 1, """{"A":1}""", 2, true)]
     [InlineData("""{"A":1}""", 1, """{"A":2,"B":0}""", 2, false)]
     [InlineData("""{"A":1}""", 1, """{"A":1,"B":0}""", 1, false)]
-    public void Two_builds_compare_the_arguments_that_both_have(string first, int build, string second, int other, bool isSame) =>
+    [InlineData("""{"A":1}""", 1, """{"A":1,"Fee":2}""", 2, false)]
+    [InlineData("""{"A":1,"Fee":2}""", 1, """{"A":1}""", 2, false)]
+    [InlineData("""{"A":1}""", 1, """{"A":1,"IsFree":true}""", 2, false)]
+    [InlineData("""{"A":1,"B":2}""", 1, """{"A":2,"B":1}""", 2, false)]
+    [InlineData("""{"A":[1,2]}""", 1, """{"A":[2,1]}""", 2, false)]
+    [InlineData("""{"A":[0]}""", 1, """{"A":[0,0]}""", 2, false)]
+    [InlineData("""{"A":[{"N":1}],"B":2}""", 1, """{"B":2,"A":[{"N":1,"Memo":null}],"C":"","D":[],"E":0.0}""", 2, true)]
+    public void A_member_that_only_one_build_has_must_be_empty(string first, int build, string second, int other, bool isSame) =>
         Assert.Equal(isSame, StepOf(first, build).HasArgumentsOf(StepOf(second, other)));
+
+    [Fact]
+    public void A_later_run_lists_the_actors_that_the_first_one_has_listed()
+    {
+        foreach (var number in Enumerable.Range(0, 300)) Now(Get($"payee/{number}").AskAsync(new Add(1)));
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            var count = await context.Actors.ListAsync<Worker>("payee/").CountAsync();
+            await context.Get<Worker>("payee/new").AskAsync(new Add(count));
+            await Gate.Task;
+            return $"{count}";
+        });
+
+        Node.FailOver();
+        OpenGate();
+
+        Assert.Equal(("300", 300), (Now(call), CountOf("payee/new")));
+    }
 
     [Fact]
     public void A_command_with_another_idempotency_key_is_another_command() =>
