@@ -123,8 +123,9 @@ internal sealed class ServiceBackups
     public void Start()
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 1) return;
-        var archiver = new Archiver(_service, _setup.Bucket, _setup.Options);
-        var watch = new ArchiveWatch(_service, _setup.Bucket, _setup.Options, new BackupMemory(JournalSetup.FolderOf(_system)));
+        var memory = new BackupMemory(JournalSetup.FolderOf(_system));
+        var archiver = new Archiver(_service, _setup.Bucket, _setup.Options) { FormerNews = memory.FormerNews };
+        var watch = new ArchiveWatch(_service, _setup.Bucket, _setup.Options, memory);
         _ = (_listening.Value, archiver.RunAsync(_stopping), watch.RunAsync(_stopping));
         RunningGroups.Of(_system).AfterWork = async () =>
         {

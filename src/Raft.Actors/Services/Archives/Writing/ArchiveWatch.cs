@@ -40,6 +40,7 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
     {
         try
         {
+            if (service.Process.News is { History: { } current, UnchangedAt: { } date }) memory.KeepUnchanged(current, date);
             return service.Process.News is { History: { } name, Keep: var keep, Status.Address: var address }
                 ? await LookAsync(address, name, keep, stop).ConfigureAwait(false)
                 : null;

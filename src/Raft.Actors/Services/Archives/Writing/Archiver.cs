@@ -26,6 +26,9 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
 
     private volatile ArchiveState? _state;
 
+    /// <inheritdoc cref="BackupMemory.FormerNews"/>
+    public GetCommitPosition? FormerNews { get; init; }
+
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -74,7 +77,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     private async Task ArchiveAsync(CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var state = _state = new ArchiveState { FormerNews = service.Process.News };
+        var state = _state = new ArchiveState { FormerNews = service.Process.News ?? FormerNews };
         var cuts = new CutTaker(service, state.Tags, group => state.End?.LastOf(group) ?? LogIndex.Zero);
         var upkeep = new ArchiveUpkeep(service, bucket, state);
         BaseUploader[] bases = [new(service, state, header => header.Current), new(service, state, header => header.Next)];

@@ -11,6 +11,7 @@ namespace Raft.Actors.Archives.Writing;
 internal sealed class BackupMemory(string? folder)
 {
     private const string FileName = "last-backups";
+    private const string IdleFileName = "last-unchanged";
 
     private readonly Lock _lock = new();
 
@@ -28,6 +29,26 @@ internal sealed class BackupMemory(string? folder)
             if (PathIn(folder) is { } path) FileSync.Replace(path, text);
             Last = (address, history);
         }
+    }
+
+    /// <summary>
+    /// The last news before the process ended; null if there is none. An idle service stores a point only each hour, so nothing
+    /// else would show after a crash that the clock has gone back.
+    /// </summary>
+    public GetCommitPosition? FormerNews { get; } =
+        folder is not null && Path.Combine(folder, IdleFileName) is var path && File.Exists(path)
+        && Parse(File.ReadAllText(path)) is var (text, history)
+        && DateTimeOffset.TryParseExact(text, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+            ? new GetCommitPosition { History = history, UnchangedAt = date }
+            : null;
+
+    /// <summary>It is written every few seconds and promises nothing, so it does not wait for the disk.</summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public void KeepUnchanged(HistoryName history, DateTimeOffset date)
+    {
+        if (folder is null) return;
+        var text = string.Create(CultureInfo.InvariantCulture, $"{history.Number} {history.Began} {date:O}\n");
+        lock (_lock) File.WriteAllText(Path.Combine(folder, IdleFileName), text);
     }
 
     public void Forget()

@@ -99,7 +99,9 @@ internal sealed class FakeService(FakeStorage storage, string letters)
             var bucket = storage.BucketOf(Options.Key, Options.OldKey);
             Process.News ??= Leader?.Process.News;
             _ = new ArchiveWatch(this, bucket, Options, Memory).RunAsync(default);
-            if (Leader is null) await (Archiver = new(this, bucket, Options)).RunAsync(default).ConfigureAwait(false);
+            if (Leader is not null) return;
+            Archiver = new(this, bucket, Options) { FormerNews = Memory.FormerNews };
+            await Archiver.RunAsync(default).ConfigureAwait(false);
         }
     }
 

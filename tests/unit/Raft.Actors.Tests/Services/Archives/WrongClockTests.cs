@@ -57,6 +57,24 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    public async Task A_node_remembers_through_a_crash_until_when_it_was_idle()
+    {
+        using var folder = new TempFolder();
+        var first = new FakeService(_storage, "a") { Pace = _service.Pace, Memory = new(folder.Path) }.Start();
+        _storage.Run(seconds: 100);
+        var idle = first.UtcNow.AddSeconds(-10);
+        first.Kill();
+
+        var behind = TimeSpan.FromMinutes(-1);
+        var next = new FakeService(_storage, "a") { Pace = first.Pace, Memory = new(folder.Path), ClockError = behind }.Start();
+        next.Write("b").ClockError = TimeSpan.Zero;
+        next.Write("c");
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => _storage.RestoreAsync(at: idle));
+        Assert.Equal("a", await _storage.RestoreAsync(at: idle, span: 1));
+    }
+
+    [Fact]
     public async Task A_small_step_back_gives_no_write_a_date_at_which_the_service_was_idle() =>
         Assert.Equal("a", await _storage.RestoreAsync(at: WriteAfterIdleTime(clockError: TimeSpan.FromSeconds(-9))));
 
