@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Indexes;
@@ -13,7 +14,7 @@ using Raft.ReplicatedActors.Typed;
 namespace Raft.ReplicatedActors.Inspection;
 
 /// <summary>Writes and reads the lines of an export, each a JSON object with one actor (docs/formats.md).</summary>
-internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
+internal sealed partial class StateLines(ActorCatalog catalog, ActorKind kind)
 {
     private static readonly JsonDocumentOptions Strict = new() { MaxDepth = 1000, AllowDuplicateProperties = false };
     private static readonly string[] Known = ["kind", "name", "version", "unknown", "tabs", "state"];
@@ -79,6 +80,10 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         }
     }
 
+    /// <summary>Keeps texts, and the tabs that follow a bracket and precede a value. Any other white space is layout.</summary>
+    [GeneratedRegex("""("(?>[^"\\]+|\\.)*"|(?<=[\[{])\t+(?![ \t\r\n]))|[ \t\r\n]+""")]
+    private static partial Regex KeptOrLayout();
+
     private static IEnumerable<string> UnknownIn(ReplicatedActor holder) => (holder.Unknown as UnknownMembers)?.Names ?? [];
 
     /// <summary>JSON counts the lines within this one, which would mislead.</summary>
@@ -90,7 +95,11 @@ internal sealed class StateLines(ActorCatalog catalog, ActorKind kind)
         if (!fields.ContainsKey("name") || !fields.TryGetValue("state", out var state)
             || fields.Keys.Except(Known, fields.Comparer).Any())
             throw new FormatException("It needs the fields name and state, and may have only kind and version besides.");
-        if (fields.TryGetValue("tabs", out var tabs) && $"{tabs}" != $"{state.GetRawText().Count('\t')}")
+
+        // Once a state has a tab, all white space after a bracket is read as a comparer.
+        if (state.GetRawText() is var text && text.Contains('\t'))
+            fields["state"] = JsonElement.Parse(text = KeptOrLayout().Replace(text, "$1"), Strict);
+        if (fields.TryGetValue("tabs", out var tabs) && $"{tabs}" != $"{text.Count('\t')}")
             throw new FormatException(
                 "Its state has lost the tabs that stand for the comparers of its sets and dictionaries: import the line as it "
                 + "was exported. To use the comparers of the initializers instead, remove the field tabs.");

@@ -104,6 +104,17 @@ public sealed class ImportedValueTests
         Assert.Contains("has lost the tabs", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("\n\t\t\t\t")]
+    [InlineData("\r\n\t\t\t")]
+    [InlineData("     ")]
+    public async Task Indentation_is_no_comparer(string indentation)
+    {
+        await ImportAsync($"[{{'name':'a','state':{{'Codes':[{indentation}'Q \\t'\t]}}}}]");
+
+        Assert.Equal("true", _things.Read("a", order => order.Codes.Contains("Q \t") && !order.Codes.Contains("q \t")));
+    }
+
     [Fact]
     public async Task A_local_date_of_an_export_stays_local()
     {
@@ -150,6 +161,7 @@ public sealed class ImportedValueTests
         public StoredDictionary<DateTime, int> Days { get; } = [];
         public StoredDictionary<decimal, int> Prices { get; } = [];
         public Dictionary<long, int> Seats { get; set; } = [];
+        public HashSet<string> Codes { get; set; } = [];
         public Payment? Paid { get; set; }
         [JsonIgnore] public int? Cache { get; set; }
         public double Weight { get; set; }
