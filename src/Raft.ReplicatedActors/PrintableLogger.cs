@@ -22,22 +22,24 @@ internal sealed class PrintableLogger(ILogger inner) : ILogger
         inner.Log(logLevel, eventId, printable, exception, (_, _) => Readable.Printable(text));
     }
 
-    /// <summary>An exception keeps the lines of its stack, and also its type unless something must be escaped.</summary>
+    /// <summary>An exception keeps the lines of its stacks, and also its type unless something must be escaped.</summary>
     private static Exception? Printable(Exception? thrown)
     {
-        var text = UserCode.OrDefault(() => thrown?.ToString().ReplaceLineEndings("\n").Replace('\t', ' '));
-        var lines = UserCode.OrDefault(() => WithMessagesOf(thrown, text)?.Split('\n'));
-        var printable = string.Join('\n', lines?.Select(Readable.Printable) ?? []);
-        return lines is null || printable == text ? thrown : new ActorFailedException(printable);
+        if (thrown is null || UserCode.OrDefault(() => Plain(thrown.ToString())) is not { } text) return thrown;
+        var frames = UserCode.OrDefault(() => FramesOf(thrown).ToHashSet(StringComparer.Ordinal)) ?? [];
+        bool IsOwn(string line) => line is "" or "   --- End of inner exception stack trace ---"
+            || line.StartsWith(" ---> ", StringComparison.Ordinal) || frames.Contains(line.Split("<---")[0]);
+        var printable = string.Concat(text.Split('\n').Select(
+            (line, at) => at == 0 ? Readable.Printable(line)
+                : IsOwn(line) ? "\n" + Readable.Printable(line)
+                : Readable.Printable("\n" + line)));
+        return printable == text ? thrown : new ActorFailedException(printable);
     }
 
-    /// <summary>A message may quote a user's text, so it stays on one line.</summary>
-    private static string? WithMessagesOf(Exception? thrown, string? text)
-    {
-        if (thrown?.Message.ReplaceLineEndings("\n").Replace('\t', ' ') is { } message && message.Contains('\n'))
-            text = text?.Replace(message, Readable.Printable(message), StringComparison.Ordinal);
-        if (thrown is AggregateException all)
-            return all.InnerExceptions.Aggregate(text, (rest, one) => WithMessagesOf(one, rest));
-        return thrown is null ? text : WithMessagesOf(thrown.InnerException, text);
-    }
+    private static string Plain(string text) => text.ReplaceLineEndings("\n").Replace('\t', ' ');
+
+    private static IEnumerable<string> FramesOf(Exception? thrown) => thrown is null ? []
+        : Plain(thrown.StackTrace ?? "").Split('\n').Concat(thrown is AggregateException all
+            ? all.InnerExceptions.SelectMany(FramesOf)
+            : FramesOf(thrown.InnerException));
 }

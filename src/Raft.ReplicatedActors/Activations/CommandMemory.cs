@@ -1,5 +1,5 @@
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
-using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -10,7 +10,7 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activation> wake)
 {
     /// <summary>The stored state, its object, the buffer for the new state, and that state.</summary>
-    private const long OfHandler = 2 + (2 * ObjectSize.PerByte);
+    private const long OfHandler = 2 + (2 * HeapBudget.ObjectPerByte);
 
     /// <summary>The states before and after a decision that is not applied yet.</summary>
     private const long OfDecision = 2;
@@ -24,7 +24,7 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     public bool Admits(ActorJob job)
     {
         var activation = job.Activation;
-        var bytes = WeightOf(Math.Max(job.GrowsTo, SizeOf(activation.Tentative)), activation, OfHandler);
+        var bytes = WeightOf(Math.Max(job.GrowsTo, SizeOf(job, activation.Tentative)), activation, OfHandler);
         var isAwaited = job.Call.Chain.Count > 0 || job.Inner is not null || job.Resumed is not null;
         if (Memory.TryHold(ref activation.Bytes, bytes, isAwaited)) return true;
         if (activation.Unsettled > 0) return false;
@@ -52,7 +52,7 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     public int Keep(ActorJob job)
     {
         var (activation, sent) = (job.Activation, SentBy(job));
-        var size = Math.Max(SizeOf(job.After), sent);
+        var size = Math.Max(SizeOf(job, job.After), sent);
         var bytes = WeightOf(size, activation, OfHandler);
         if (bytes > activation.Bytes && !Memory.TryHold(ref activation.Bytes, bytes, isAwaited: job.Call.Chain.Count > 0))
         {
@@ -78,12 +78,12 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     public static int LargeSizeOf(ActorJob job) =>
         Math.Max(job.After?.State.Length is int bytes and > SmallBytes ? bytes : 0, SentBy(job));
 
-    /// <summary>A state of many small objects counts as a longer one.</summary>
-    private static int SizeOf(ActorRecord? actor) =>
-        (int)Math.Min(ObjectSize.Of(actor.GetValueOrDefault().State.Span) / ObjectSize.PerByte, int.MaxValue);
-
     private static int SentBy(ActorJob job) =>
         job.Change is { Steps.Count: > 0 } change && change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;
+
+    /// <summary>A state of many small objects counts as a longer one.</summary>
+    private int SizeOf(ActorJob job, ActorRecord? actor) =>
+        (int)(Memory.Weights.Of(job.HasHandler ? job.Kind : null, actor?.State.Length ?? 0) / HeapBudget.ObjectPerByte);
 
     private long WeightOf(int stateBytes, Activation activation, long own) =>
         Math.Min((stateBytes * own) + (activation.SentBytes * OfHandler), Memory.Budget.MaxWeight)

@@ -84,8 +84,8 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         // The state is the one at which the node may answer; later a snapshot may be half restored.
         var (actor, held) = (store.Actors.Find(lane.Key), 0L);
-        var state = actor.GetValueOrDefault().State.Span;
-        var bytes = Math.Min(state.Length + ObjectSize.Of(state), scheduler.Host.Heap.MaxWeight);
+        var length = actor?.State.Length ?? 0;
+        var bytes = Math.Min(length + scheduler.Memory.Weights.Of(found.Kind, length), scheduler.Host.Heap.MaxWeight);
         _pending++;
         var hasRoom = scheduler.Memory.TryHold(ref held, bytes, isAwaited: call.Chain.Count > 0);
         if (!hasRoom && !scheduler.Memory.MayOverdraw(call))

@@ -1,6 +1,5 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Search;
 
@@ -14,13 +13,16 @@ internal sealed class PageMemory(HeapBudget heap) : IDisposable
     private long _bytes;
     private long _held;
 
-    /// <summary>Whether the page has as much as the largest state. That does not depend on the load.</summary>
-    public bool IsFull => _bytes >= ObjectSize.PerByte * heap.MaxValueBytes;
+    /// <summary>Whether the page takes as much as the largest state may. That does not depend on the load.</summary>
+    public bool IsFull => _bytes >= HeapBudget.ObjectPerByte * heap.MaxValueBytes;
 
+    /// <param name="bytes">The size of a state.</param>
+    /// <param name="allocated">What reading it has allocated.</param>
     /// <exception cref="OverloadedException">There is no room. Half-filled pages would wait for each other.</exception>
-    public void Add(ReadOnlySpan<byte> state)
+    public void Add(int bytes, long allocated)
     {
-        var needed = Math.Min((_bytes += ObjectSize.Of(state)) - SmallBytes, heap.MaxWeight) - _held;
+        _bytes += Math.Max(HeapBudget.ObjectPerByte * bytes, allocated);
+        var needed = Math.Min(_bytes - SmallBytes, heap.MaxWeight) - _held;
         if (needed <= 0) return;
         if (!heap.TryAdd(HeapHolder.Pages, needed))
             throw new OverloadedException("This process has no memory for a further large page. Try again later.");

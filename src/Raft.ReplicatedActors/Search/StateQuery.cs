@@ -81,9 +81,10 @@ public class StateQuery<TActor, TState> : IAsyncEnumerable<FoundActor<TActor, TS
             // The caller can read a continuation, so it names only an actor that the caller has got.
             hasMore = (ExceedsBudget(++tested) && items.Count > 0) || (items.Count == size && Plan.Predicate is null);
             if (hasMore |= memory.IsFull) break;
+            var before = states.Heap.Allocated;
             if (Accept(states, match) is not { } found) continue;
             if (hasMore = items.Count == size) break;
-            memory.Add(match.Found.State.Span);
+            memory.Add(match.Found.State.Length, states.Heap.Allocated - before);
             items.Add(found);
             (first, last) = (first ?? match, match);
         }

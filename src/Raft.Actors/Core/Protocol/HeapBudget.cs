@@ -10,6 +10,9 @@ internal sealed class HeapBudget(long heapBytes)
     /// <summary>A value is in the heap about a dozen times on its way from an object to the log and back.</summary>
     public const int HeapPerValue = 32;
 
+    /// <summary>The least that the objects of a value count as, for each byte of its JSON.</summary>
+    public const long ObjectPerByte = 3;
+
     private static readonly string[] Names =
     [
         LimitNames.MemoryOfIdleActors, LimitNames.MemoryOfHandlers, LimitNames.MemoryOfCommands, LimitNames.MemoryOfBodies,
@@ -21,7 +24,7 @@ internal sealed class HeapBudget(long heapBytes)
     /// <summary>Asks the owners of idle actors to keep only this share of them. It is raised on any thread.</summary>
     public event Action<double>? Short;
 
-    public static HeapBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static HeapBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Measures = true };
 
     /// <summary>A budget that is never short, for what must not depend on the machine.</summary>
     public static HeapBudget Ample => new(1L << 50);
@@ -29,6 +32,12 @@ internal sealed class HeapBudget(long heapBytes)
     public long HeapBytes => heapBytes;
 
     public long Max { get; init; } = heapBytes / 3;
+
+    /// <summary>Whether objects are measured as they are read. That would differ between the runs of a simulation.</summary>
+    public bool Measures { get; init; }
+
+    /// <summary>What this thread has allocated so far; 0 unless the budget measures.</summary>
+    public long Allocated => Measures ? GC.GetAllocatedBytesForCurrentThread() : 0;
 
     /// <summary>The size of the largest state that the heap can take.</summary>
     public long MaxValueBytes => heapBytes / HeapPerValue;

@@ -37,6 +37,8 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
 
     public HeapBudget Budget => budget;
 
+    public StateWeights Weights { get; } = new(budget);
+
     public UnweighedResults Unweighed { get; } = new(budget.Max / 32);
 
     /// <summary>Returns a limit for one value as the heap lowers it, and words for it.</summary>

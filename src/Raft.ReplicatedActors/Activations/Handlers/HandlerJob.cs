@@ -348,7 +348,7 @@ internal abstract class HandlerJob(
     public bool TryHoldRecord(long bytes)
     {
         if (bytes <= Changes.Slack) return true;
-        var weight = Math.Min(bytes * (ObjectSize.PerByte + 2), Host.Heap.Max);
+        var weight = Math.Min(bytes * (HeapBudget.ObjectPerByte + 2), Host.Heap.Max);
         var isHeld = scheduler.Memory.TryGrow(this, ref _recordBytes, weight);
 
         // The turn may have ended the job meanwhile, and found nothing to release.
@@ -541,7 +541,6 @@ internal abstract class HandlerJob(
 
     private void Return(Handled handled, ActorInstance? instance)
     {
-        var state = handled.State.Length >= (Before?.State.Length ?? 0) ? handled.State : Before!.Value.State;
         if (!IsAbandoned) instance?.Actor.Enter(null);
         if (!handled.Outcome.Result.IsEmpty && !IsDurable)
             handled.Outcome.ResultShape = Catalog.Shapes.Results.TextFor(call, Handler);
@@ -549,7 +548,7 @@ internal abstract class HandlerJob(
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null
             : Undo(handled.Outcome, instance);
-        next?.Bytes = ObjectSize.Of(state.Span) + (_rows?.KeptBytes ?? 0);
+        next?.Bytes = this.Weigh(handled.State) + (_rows?.KeptBytes ?? 0);
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         if (next != instance) scheduler.End(instance);
         if (isInTime) End(handled, next);

@@ -19,7 +19,17 @@ internal static class JobStates
         // Changes that were made to the former state must not reach the rows.
         job.DiscardRows();
         using var rows = stored.Rows is null ? default(RowScopes.Entered?) : RowScopes.Enter(job.Rows);
+        var before = job.Host.Heap.Allocated;
         job.Catalog.Shapes.StatesOf(job.Kind).Load(actor, stored.State, stored.Shape, job.Scheduler.Shapes.History);
+        job.Scheduler.Memory.Weights.OnRead(job.Kind, stored.State.Length, job.Host.Heap.Allocated - before);
+    }
+
+    /// <summary>Returns what the objects of a state take that a handler has had or left.</summary>
+    public static long Weigh(this HandlerJob job, ReadOnlyMemory<byte> written)
+    {
+        var weights = job.Scheduler.Memory.Weights;
+        if (weights.IsUnknown(job.Kind, written.Length)) Measure(job, written);
+        return weights.Of(job.Kind, Math.Max(written.Length, job.Before?.State.Length ?? 0));
     }
 
     /// <summary>
@@ -51,5 +61,19 @@ internal static class JobStates
         using var inline = RowScopes.Enter(job.Rows);
         var whole = states.Earliest(actor.Save(job.Catalog.Codec));
         return whole.Shape.Version < earliest.Shape.Version && whole.State.Length <= job.Catalog.MaxStateBytes ? whole : earliest;
+    }
+
+    /// <summary>Only the second reading counts, because the first may build the contracts.</summary>
+    private static void Measure(HandlerJob job, ReadOnlyMemory<byte> state)
+    {
+        var (states, heap, before) = (job.Catalog.Shapes.StatesOf(job.Kind), job.Host.Heap, 0L);
+        using var rows = RowScopes.EnterNone();
+        for (var i = 0; i < 2; i++)
+        {
+            before = heap.Allocated;
+            UserCode.Succeeds(() => states.Read(state, states.Current.Id, ShapeHistory.Empty));
+        }
+
+        job.Scheduler.Memory.Weights.OnRead(job.Kind, state.Length, heap.Allocated - before);
     }
 }

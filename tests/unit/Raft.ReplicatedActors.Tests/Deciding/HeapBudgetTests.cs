@@ -31,17 +31,22 @@ public sealed class HeapBudgetTests
         Assert.Equal((0, 0), (_heap[HeapHolder.IdleActors], _heap[HeapHolder.Handlers]));
     }
 
-    [Fact]
-    public void A_state_of_many_small_objects_counts_as_about_what_they_take()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_state_of_many_small_objects_counts_as_about_what_they_take(bool isBuiltHere)
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var index = new Dictionary<string, List<int>>(capacity: 10_000);
-        for (var i = 0; i < 10_000; i++) index[$"k{i}"] = [i];
-        var taken = GC.GetAllocatedBytesForCurrentThread() - before;
+        var heap = new HeapBudget(1L << 30) { Measures = true };
+        var (things, other) = (new Things<Box>(heap: heap), new Things<Box>());
+        var before = heap.Allocated;
+        List<HashSet<int>> sets = [.. Enumerable.Range(0, 20_000).Select(number => new HashSet<int> { number })];
+        var taken = heap.Allocated - before;
 
-        _things.Change("a", box => box.Index = index);
+        (isBuiltHere ? things : other).Change("a", box => box.Sets = sets);
+        if (!isBuiltHere) things.Bank.TakeOver(other.Bank);
+        things.Change("a", box => box.Count++);
 
-        Assert.InRange(_heap[HeapHolder.IdleActors], taken / 2, 2 * taken);
+        Assert.InRange(heap[HeapHolder.IdleActors], taken * 9 / 10, 2 * taken);
     }
 
     [Fact]
@@ -196,6 +201,19 @@ public sealed class HeapBudgetTests
         Assert.Contains(@"IOException: \u001b[2J\u000afail:", lines.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Only_the_stacks_of_an_exception_get_lines_of_their_own()
+    {
+        var lines = new Lines();
+        var inner = Assert.Throws<FileNotFoundException>(void () => throw new FileNotFoundException("No.", "a\nfail: forged"));
+
+        ActorLog.HandlerFailed(new PrintableLogger(lines), new AggregateException(new IOException("Outer.", inner)), "Box/a");
+
+        Assert.Contains(@"a\u000afail: forged", lines.Text, StringComparison.Ordinal);
+        Assert.Contains("\n ---> System.IO.FileNotFoundException", lines.Text, StringComparison.Ordinal);
+        Assert.Contains("\n   at Raft.", lines.Text, StringComparison.Ordinal);
+    }
+
     private void Fill(int actors)
     {
         for (var i = 0; i < actors; i++) _things.Change($"b{i}", box => box.Grow(Large));
@@ -211,7 +229,7 @@ public sealed class HeapBudgetTests
     {
         public int Count { get; set; }
 
-        public Dictionary<string, List<int>> Index { get; set; } = [];
+        public List<HashSet<int>> Sets { get; set; } = [];
         public string Text { get; set; } = "";
         public StoredList<Row> Rows { get; } = [];
 
