@@ -83,7 +83,8 @@ public sealed class FailedMessages
         ResolveAsync(kind, name, id, discards: false, cancellationToken);
 
     /// <summary>
-    /// Ends a message for good: its sender gets its <c>ifRefused</c>, and the messages behind it go on.
+    /// Ends a message for good: its sender gets its <c>ifRefused</c>, and the messages behind it go on. It is refused while an
+    /// attempt runs that has awaited a command.
     /// </summary>
     /// <inheritdoc cref="ResendAsync" path="/*[not(self::summary)]"/>
     public Task<bool> DiscardAsync(string kind, string name, Guid id, CancellationToken cancellationToken = default) =>

@@ -89,10 +89,13 @@ internal sealed class DecisionApplier(
         if (!decision.Release.IsEmpty) store.Releases.Release(context, Call.Parser.ParseFrom(decision.Release));
     }
 
-    /// <summary>A record that waited for its next attempt may have been discarded meanwhile.</summary>
+    /// <summary>A message that waited for its next attempt may have been discarded meanwhile, with its record.</summary>
     private bool Save(CommandContext context, Decision decision)
     {
         if (context.Term.Value != decision.Term || store.Records.BaseOf(decision.Record) is not { } former) return false;
+        if (former.Phase != RecordPhase.Open && decision.Record.Head.Message is { } tried
+            && !store.Inboxes.IsFirst(decision.Record.Actor, tried))
+            return false;
         store.Records.Apply(decision.Record, former, context.Time);
         Send(context, decision);
         return true;

@@ -88,6 +88,8 @@ internal sealed class Inboxes(StateTables tables, DueActors due)
         }
 
         if (found is null) return Outcomes.Done(new ResolvedMessage().ToByteArray());
+        if (order.Resolve.IsDiscarded && !records.MayDiscard(key, found))
+            return Outcomes.Refused($"{key} is trying the message again, and has awaited commands. Wait until that has ended.");
         var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
         resent.IsUntold = false;
         ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);

@@ -28,6 +28,9 @@ internal sealed class RecordApplier(ActorStore store)
         }
     }
 
+    /// <summary>The group finishes a handler that has awaited a command, so its message can't end before that.</summary>
+    public bool MayDiscard(string actor, InboxMessage message) => !store.Records.IsOpenFor(actor, message);
+
     /// <summary>An operator has discarded a message.</summary>
     public void OnDiscarded(CommandContext context, string actor, InboxMessage message)
     {

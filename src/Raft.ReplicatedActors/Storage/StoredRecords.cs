@@ -51,6 +51,10 @@ internal sealed class StoredRecords(StateTables tables)
 
     public RecordHead? Find(string actor, ByteString id) => Find(KeyOf(actor, id));
 
+    /// <summary>Whether an attempt of a message in an inbox has awaited a command, and has not ended.</summary>
+    public bool IsOpenFor(string actor, InboxMessage message) =>
+        _open.Values.Any(open => open.Key == actor && open.Record.Head.Message?.Id == message.Id);
+
     public IEnumerable<RecordPart> PartsOf(string actor, RecordHead head) => Enumerable.Range(0, head.Parts)
         .Select(number => RecordPart.Parser.ParseFrom(_rows[KeyOf(actor, head.Id) + RowKey.Of(number)].Actor.Record.Part));
 

@@ -66,8 +66,8 @@ internal sealed class HandlerRecord
     /// <summary>The number of parts that are in the log.</summary>
     public int Parts { get; private set; }
 
-    /// <summary>Whether no entry can find the record gone. A kept one may be discarded until it is open again.</summary>
-    public bool IsSafe => Head is null || Volatile.Read(ref _isOpen);
+    /// <summary>Whether no entry can find the command gone. One in the inbox may be discarded until its record is open.</summary>
+    public bool IsSafe => (Head is null && _job.Retried is null) || Volatile.Read(ref _isOpen);
 
     public long Bytes => Volatile.Read(ref _bytes);
 

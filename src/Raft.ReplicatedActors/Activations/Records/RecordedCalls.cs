@@ -30,6 +30,7 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
 
     public async Task<Outcome> SendAsync(Call call, IdempotencyKey? key, CancellationToken stop)
     {
+        RequireOwnKey(call, key);
         Outcome? outcome = null;
         record.Refusals.OnCalling();
         try
@@ -142,6 +143,16 @@ internal sealed class RecordedCalls(ActorJob job, HandlerRecord record, CallAtte
         if (Volatile.Read(ref _replayed) is not null) await InTurnAsync(int.MaxValue).ConfigureAwait(true);
         record.Add(asked, outcome);
         return outcome;
+    }
+
+    /// <summary>The group would let the command wait for the answer to the key, which this handler has yet to give.</summary>
+    private void RequireOwnKey(Call call, IdempotencyKey? key)
+    {
+        if (key is { } given && (job.Command?.HasKey ?? job.Resumed?.HasKey) == true
+            && job.Identity!.Split('/', 3) is [_, _, var used] && used == given.Value)
+            throw new ActorDefinitionException(
+                $"{job.Call.Kind}.{job.Signature} passes its own idempotency key on to {call.Type}. Leave it out: an awaited "
+                + "command takes effect once without a key.");
     }
 
     private MessageHandler HandlerOf(Call call) => job.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!;

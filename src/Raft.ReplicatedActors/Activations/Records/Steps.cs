@@ -12,6 +12,10 @@ internal static class Steps
 {
     private const int TextBytes = 120;
 
+    /// <summary>The default values that JSON writes as texts: those of a Guid, of dates and of times.</summary>
+    private static readonly string[] Defaults =
+        [$"{Guid.Empty}", "0001-01-01", "0001-01-01T00:00:00", "0001-01-01T00:00:00+00:00", "00:00:00"];
+
     /// <param name="kind">Whether it is a command or a query.</param>
     /// <param name="call">The call.</param>
     /// <param name="method">The short name of its type, which is the same whatever other handlers the receiver has.</param>
@@ -23,7 +27,7 @@ internal static class Steps
         var step = new RecordStep { Kind = kind, Actor = ActorKey.Of(call.Kind, call.Name), Method = method };
         (step.Shape, step.Hash) = (call.ShapeId, XxHash3.HashToUInt64(message, seed));
         step.Text = message.Length <= TextBytes ? call.Message : ByteString.CopyFrom(message[..TextBytes]);
-        if (message is [(byte)'{', ..]) step.Values = HashValues(message, seed);
+        if (message is [(byte)'{', ..]) HashJson(step, message, seed);
         return step;
     }
 
@@ -44,46 +48,52 @@ internal static class Steps
 
     public static ulong Hash(string text) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text));
 
-    /// <returns>0 if the program has a codec of its own.</returns>
-    private static ulong HashValues(ReadOnlySpan<byte> message, long seed)
+    private static void HashJson(RecordStep step, ReadOnlySpan<byte> message, long seed)
     {
         try
         {
             var json = new Utf8JsonReader(message, new JsonReaderOptions { MaxDepth = int.MaxValue });
             json.Read();
-            return XxHash3.HashToUInt64("values"u8, seed + (long)HashValue(ref json));
+            var (all, values) = HashValue(ref json);
+            (step.Hash, step.Values) = (Mix([], all + (ulong)seed), Mix([], values + (ulong)seed));
         }
         catch (JsonException)
         {
-            return 0;
+            // The program has a codec of its own, so the bytes count.
         }
     }
 
-    /// <summary>Returns 0 for an empty value. The members of an object count in any order.</summary>
-    private static ulong HashValue(ref Utf8JsonReader json)
+    /// <summary>The members of an object count in any order. The second hash leaves out the empty ones.</summary>
+    private static (ulong All, ulong Values) HashValue(ref Utf8JsonReader json)
     {
-        var hash = 0UL;
-        switch (json.TokenType)
+        var kind = json.TokenType;
+        var (all, values) = (Mix(json.ValueSpan, (ulong)kind), 0UL);
+        if (kind is not (JsonTokenType.StartObject or JsonTokenType.StartArray)) return (all, IsEmpty(ref json) ? 0 : all);
+        while (json.Read() && json.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
         {
-            case JsonTokenType.StartObject:
-                while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
-                {
-                    var name = json.ValueSpan;
-                    json.Read();
-                    if (HashValue(ref json) is not 0 and var value) hash += XxHash3.HashToUInt64(name, (long)value);
-                }
+            if (kind == JsonTokenType.StartArray)
+            {
+                var item = HashValue(ref json);
+                (all, values) = (Mix([], (31 * all) + item.All), Mix([], (31 * values) + item.Values));
+                continue;
+            }
 
-                return hash;
-            case JsonTokenType.StartArray:
-                while (json.Read() && json.TokenType != JsonTokenType.EndArray)
-                    hash = XxHash3.HashToUInt64(","u8, (long)((31 * hash) + HashValue(ref json)));
-                return hash;
-            case JsonTokenType.String when json.ValueSpan.Length > 0:
-            case JsonTokenType.Number when json.ValueSpan.ContainsAnyExcept("0."u8):
-            case JsonTokenType.True:
-                return XxHash3.HashToUInt64(json.ValueSpan, (long)json.TokenType);
-            default:
-                return 0;
+            var name = json.ValueSpan;
+            json.Read();
+            var member = HashValue(ref json);
+            (all, values) = (all + Mix(name, member.All), values + (member.Values == 0 ? 0 : Mix(name, member.Values)));
         }
+
+        return (all, values);
     }
+
+    private static bool IsEmpty(ref Utf8JsonReader json) => json.TokenType switch
+    {
+        JsonTokenType.Number => !json.ValueSpan.ContainsAnyExcept("0."u8),
+        JsonTokenType.String => json.ValueSpan.IsEmpty
+            || (json.ValueSpan.StartsWith("00"u8) && Defaults.Contains(json.GetString()!)),
+        var other => other != JsonTokenType.True,
+    };
+
+    private static ulong Mix(ReadOnlySpan<byte> bytes, ulong hash) => XxHash3.HashToUInt64(bytes, (long)hash);
 }

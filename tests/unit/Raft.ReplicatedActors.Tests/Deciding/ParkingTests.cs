@@ -389,6 +389,29 @@ public sealed class ParkingTests : WorkerTests
         Assert.Equal(0, Bank.Machine.Store.Records.Bytes);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_retry_is_discarded_only_until_it_awaits_its_first_command(bool hasAwaited)
+    {
+        Send(async (state, context) =>
+        {
+            if (_runs++ == 0) throw new IOException();
+            if (hasAwaited) await context.Get<Worker>("payer").AskAsync(new Add(10));
+            await Gate.Task;
+            return $"{state.Count = await context.Get<Worker>("payee").AskAsync(new Add(10))}";
+        });
+        Pass(TimeSpan.FromSeconds(2));
+
+        var discarded = Bank.Inspector.Messages.DiscardAsync("Worker", "ann", Assert.Single(Failed()).Id);
+        OpenGate();
+
+        if (hasAwaited) Assert.Contains("has awaited commands", Thrown<RequestRefusedException>(discarded));
+        else Assert.True(Now(discarded));
+        Assert.Equal(hasAwaited ? (10, 10, 10) : (0, 0, 0), (CountOf("payer"), CountOf("payee"), CountOf("ann")));
+        Assert.Equal((2, 0, 0), (_runs, Failed().Count, Bank.Machine.Store.Records.OpenCount));
+    }
+
     private void ParkBuy()
     {
         _ = Get("ann").AskAsync(Buy());

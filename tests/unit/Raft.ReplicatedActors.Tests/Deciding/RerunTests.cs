@@ -170,6 +170,11 @@ public sealed class RerunTests : WorkerTests
     [InlineData("""{"A":1,"Fee":2}""", 1, """{"A":1}""", 2, false)]
     [InlineData("""{"A":1}""", 1, """{"A":1,"IsFree":true}""", 2, false)]
     [InlineData("""{"A":1,"B":2}""", 1, """{"A":2,"B":1}""", 2, false)]
+    [InlineData("""{"A":1,"B":{"x":1,"y":2}}""", 1, """{"B":{"y":2,"x":1},"A":1}""", 1, true)]
+    [InlineData("""{"A":null}""", 1, """{"A":0}""", 1, false)]
+    [InlineData("""{"A":[]}""", 1, """{"A":[[]]}""", 2, false)]
+    [InlineData("""{}""", 1, """{"Id":"00000000-0000-0000-0000-000000000000","At":"0001-01-01T00:00:00"}""", 2, true)]
+    [InlineData("""{}""", 1, """{"Code":"00"}""", 2, false)]
     [InlineData("""{"A":[1,2]}""", 1, """{"A":[2,1]}""", 2, false)]
     [InlineData("""{"A":[0]}""", 1, """{"A":[0,0]}""", 2, false)]
     [InlineData("""{"A":[{"N":1}],"B":2}""", 1, """{"B":2,"A":[{"N":1,"Memo":null}],"C":"","D":[],"E":0.0}""", 2, true)]
@@ -192,6 +197,16 @@ public sealed class RerunTests : WorkerTests
         OpenGate();
 
         Assert.Equal(("300", 300), (Now(call), CountOf("payee/new")));
+    }
+
+    [Fact]
+    public void A_handler_that_passes_its_own_idempotency_key_on_fails_at_once()
+    {
+        (var key, Bank.RemembersKeys) = (new IdempotencyKey("order/7"), true);
+        var work = new Work(Script(async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1), key)}"));
+
+        Assert.Contains("passes its own idempotency key on", Thrown<ActorFailedException>(Get("ann").AskAsync(work, key)));
+        Assert.Equal((0, 0), (CountOf("bob"), Failed().Count));
     }
 
     [Fact]

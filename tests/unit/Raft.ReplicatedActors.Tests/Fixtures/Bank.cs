@@ -245,7 +245,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     {
         if (!RemembersKeys) return Propose(LastKeyed = command, metadata.Bytes);
         if (_answers.TryGetValue(key, out var first)) return first;
-        Node.NextHasKey = true;
+        Node.NextKey = key.Value;
         return _answers[key] = Propose(LastKeyed = command, metadata.Bytes);
     }
 

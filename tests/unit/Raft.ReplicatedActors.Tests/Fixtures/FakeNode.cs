@@ -73,8 +73,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public List<ReadOnlyMemory<byte>> LostCalls { get; } = [];
 
-    /// <summary>Whether the next command counts as one with an idempotency key.</summary>
-    public bool NextHasKey { get; set; }
+    /// <summary>The idempotency key of the next command; null for none.</summary>
+    public string? NextKey { get; set; }
 
     public int Uncommitted => _uncommitted.Count;
 
@@ -142,9 +142,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
-        var identity = $"{(NextHasKey ? "group/key/" : "")}command {++_commands}";
+        var identity = NextKey is null ? $"command {++_commands}" : $"group/{++_commands}/{NextKey}";
         var command = new Command(this, bytes, identity) { Metadata = metadata };
-        NextHasKey = false;
+        NextKey = null;
         if (LosesCalls && _isRunning)
         {
             LostCalls.Add(bytes);
@@ -294,7 +294,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public string? Identity => identity;
 
-        public bool HasKey { get; } = node.NextHasKey;
+        public bool HasKey { get; } = node.NextKey is not null;
 
         public bool IsRepeated { get; set; }
 

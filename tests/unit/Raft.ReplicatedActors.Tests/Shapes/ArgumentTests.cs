@@ -96,7 +96,7 @@ public sealed class ArgumentTests
         using var builds = new Builds<Old.Till, New.Till>();
         Now(builds.Till.AskAsync(new New.Pay(1)));
         var before = Now(builds.Leader.QueryAsync(Overview, ReadConsistency.Stale, default)).AppliedIndex;
-        builds.Leader.Node.NextHasKey = true;
+        builds.Leader.Node.NextKey = "key";
 
         Fails.With<ActorFailedException>(
             Outcomes.KeyIsUnused, () => Now(builds.Till.AskAsync(new New.Refund(100, IsDryRun: true), new IdempotencyKey("a"))));
