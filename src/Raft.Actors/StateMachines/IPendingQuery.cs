@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.StateMachines;
 
-/// <summary>A query that is answered later. Exactly one of the methods is called.</summary>
+/// <summary>A query that is answered later. It is answered, refused or overloaded exactly once.</summary>
 internal interface IPendingQuery
 {
     /// <summary>The cluster of the node that answers, whose id tells how often the group was recovered.</summary>
@@ -10,6 +10,11 @@ internal interface IPendingQuery
 
     /// <summary>Whether a majority has shown that the state has all that was committed when the query began.</summary>
     bool IsLinearizable => false;
+
+    /// <summary>It has waited, and reads the state only on this turn. So its reply names the entry that is applied now.</summary>
+    void OnReading()
+    {
+    }
 
     /// <summary>Sends the answer, whose bytes must not change.</summary>
     void Answer(ReadOnlyMemory<byte> answer);

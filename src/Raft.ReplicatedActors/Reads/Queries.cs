@@ -127,6 +127,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
         scheduler.Memory.Wait(bytes, call, isAwaited: call.Chain.Count > 0, () =>
         {
             _pending--;
+            pending.OnReading();
             if (releases == _releases) Begin(call, pending, found);
             else pending.Overload();
         });

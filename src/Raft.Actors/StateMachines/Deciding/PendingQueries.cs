@@ -21,6 +21,9 @@ internal sealed class PendingQueries(
     /// <summary>Whether the state machine works on queries.</summary>
     public bool IsWorking => _pending.Count > 0;
 
+    /// <summary>The last entry that was applied before this turn.</summary>
+    public LogIndex LastApplied { get; set; }
+
     public LimitUse Limit => new(LimitNames.WaitingQueries, _pending.Count, LimitInReads * settings.MaxPendingReads);
 
     /// <returns>False if the state machine answers the query at once.</returns>
@@ -79,6 +82,8 @@ internal sealed class PendingQueries(
     /// </summary>
     private sealed class PendingQuery(PendingQueries all, IActorRef client, long requestId, LogIndex index) : IPendingQuery
     {
+        private LogIndex _index = index;
+
         public IActorRef Client => client;
 
         public long RequestId => requestId;
@@ -89,7 +94,9 @@ internal sealed class PendingQueries(
 
         public bool IsSlow { get; set; }
 
-        public void Answer(ReadOnlyMemory<byte> answer) => all.End(this, new QueryAnswered(requestId, index, answer));
+        public void OnReading() => _index = all.LastApplied;
+
+        public void Answer(ReadOnlyMemory<byte> answer) => all.End(this, new QueryAnswered(requestId, _index, answer));
 
         public void Refuse(string why, byte[]? redirect) => all.End(this, new RequestRefused(requestId, why, redirect));
 

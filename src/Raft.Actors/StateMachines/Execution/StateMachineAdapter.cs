@@ -99,6 +99,7 @@ internal sealed class StateMachineAdapter(Capabilities machine, IActorRef replyA
         if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);
         _leaderTasks?.EndTurn();
         _queries.SendReplies();
+        _queries.LastApplied = lastApplied;
         if (_deciding is { WantsSnapshot: true }) WantSnapshot(lastApplied);
         if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
         _isLookDue = true;
