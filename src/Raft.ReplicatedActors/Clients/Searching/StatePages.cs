@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
@@ -13,18 +12,11 @@ namespace Raft.ReplicatedActors.Clients.Searching;
 /// <param name="filter">Takes a query through the filters; null for none.</param>
 internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter) : IDisposable
 {
-    /// <summary>The parts of a page, the page, and the object of a state.</summary>
-    private const long BytesPerByte = 6;
-
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The size of the largest page in parts that each group has sent, and the memory that is held for it.</summary>
-    private readonly ConcurrentDictionary<int, (long Length, IDisposable Held)> _largest = new();
+    private readonly ReaderMemory _memory = new(router.Heap);
 
-    public void Dispose()
-    {
-        foreach (var (_, held) in _largest.Values) held.Dispose();
-    }
+    public void Dispose() => _memory.Dispose();
 
     /// <summary>Gets the next page of each group that has some of the slots.</summary>
     public async Task<IReadOnlyList<StatePage>> CoverAsync(
@@ -92,6 +84,7 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
             }
             catch (OverloadedException) when (router.Retry.Clock() - began < router.Retry.Timeout)
             {
+                _memory.Release();
                 await router.Retry.Pause(RetryPause, stop).ConfigureAwait(false);
             }
             catch (RequestRefusedException e)
@@ -116,21 +109,13 @@ internal sealed class StatePages(Router router, Func<AskGroup, AskGroup>? filter
         return new StatePage { Unready = $"The leader of group {group} has changed while it sent a large state." };
     }
 
-    /// <summary>The leader holds the page meanwhile, so this counts as work that others wait for.</summary>
     private async Task HoldAsync(int group, long length, CancellationToken stop)
     {
-        if (_largest.TryGetValue(group, out var former) && former.Length >= length) return;
-        former.Held?.Dispose();
-        for (var began = router.Retry.Clock(); ; await router.Retry.Pause(RetryPause, stop).ConfigureAwait(false))
+        for (var began = router.Retry.Clock(); !_memory.TryHold(group, length);)
         {
-            if (router.Heap.TryHold(HeapHolder.Pages, BytesPerByte * length, isAwaited: true) is { } held)
-            {
-                _largest[group] = (length, held);
-                return;
-            }
-
             if (router.Retry.Clock() - began >= router.Retry.Timeout)
                 throw new OverloadedException("This process has no memory for a further large page. Try again later.");
+            await router.Retry.Pause(RetryPause, stop).ConfigureAwait(false);
         }
     }
 
