@@ -27,7 +27,7 @@ internal static class Steps
         var step = new RecordStep { Kind = kind, Actor = ActorKey.Of(call.Kind, call.Name), Method = method };
         (step.Shape, step.Hash) = (call.ShapeId, XxHash3.HashToUInt64(message, seed));
         step.Text = message.Length <= TextBytes ? call.Message : ByteString.CopyFrom(message[..TextBytes]);
-        if (message is [(byte)'{', ..]) HashJson(step, message, seed);
+        if (message is [(byte)'{', ..]) step.Values = HashValues(message, seed);
         return step;
     }
 
@@ -48,43 +48,36 @@ internal static class Steps
 
     public static ulong Hash(string text) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text));
 
-    private static void HashJson(RecordStep step, ReadOnlySpan<byte> message, long seed)
+    /// <returns>0 if the program has a codec of its own.</returns>
+    private static ulong HashValues(ReadOnlySpan<byte> message, long seed)
     {
         try
         {
             var json = new Utf8JsonReader(message, new JsonReaderOptions { MaxDepth = int.MaxValue });
             json.Read();
-            var (all, values) = HashValue(ref json);
-            (step.Hash, step.Values) = (Mix([], all + (ulong)seed), Mix([], values + (ulong)seed));
+            return Mix([], HashValue(ref json) + (ulong)seed);
         }
         catch (JsonException)
         {
-            // The program has a codec of its own, so the bytes count.
+            return 0;
         }
     }
 
-    /// <summary>The members of an object count in any order. The second hash leaves out the empty ones.</summary>
-    private static (ulong All, ulong Values) HashValue(ref Utf8JsonReader json)
+    /// <summary>Returns 0 for an empty value. The order of members counts: they may be the keys of a dictionary.</summary>
+    private static ulong HashValue(ref Utf8JsonReader json)
     {
-        var kind = json.TokenType;
-        var (all, values) = (Mix(json.ValueSpan, (ulong)kind), 0UL);
-        if (kind is not (JsonTokenType.StartObject or JsonTokenType.StartArray)) return (all, IsEmpty(ref json) ? 0 : all);
+        var (kind, hash) = (json.TokenType, 0UL);
+        if (kind is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
+            return IsEmpty(ref json) ? 0 : Mix(json.ValueSpan, (ulong)kind);
         while (json.Read() && json.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
         {
-            if (kind == JsonTokenType.StartArray)
-            {
-                var item = HashValue(ref json);
-                (all, values) = (Mix([], (31 * all) + item.All), Mix([], (31 * values) + item.Values));
-                continue;
-            }
-
-            var name = json.ValueSpan;
-            json.Read();
-            var member = HashValue(ref json);
-            (all, values) = (all + Mix(name, member.All), values + (member.Values == 0 ? 0 : Mix(name, member.Values)));
+            var name = kind == JsonTokenType.StartObject ? json.ValueSpan : [];
+            if (kind == JsonTokenType.StartObject) json.Read();
+            var value = HashValue(ref json);
+            if (value != 0 || kind == JsonTokenType.StartArray) hash = Mix(name, (31 * hash) + value);
         }
 
-        return (all, values);
+        return hash;
     }
 
     private static bool IsEmpty(ref Utf8JsonReader json) => json.TokenType switch

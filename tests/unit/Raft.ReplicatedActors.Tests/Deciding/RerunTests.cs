@@ -170,14 +170,14 @@ public sealed class RerunTests : WorkerTests
     [InlineData("""{"A":1,"Fee":2}""", 1, """{"A":1}""", 2, false)]
     [InlineData("""{"A":1}""", 1, """{"A":1,"IsFree":true}""", 2, false)]
     [InlineData("""{"A":1,"B":2}""", 1, """{"A":2,"B":1}""", 2, false)]
-    [InlineData("""{"A":1,"B":{"x":1,"y":2}}""", 1, """{"B":{"y":2,"x":1},"A":1}""", 1, true)]
+    [InlineData("""{"A":1,"B":{"x":1,"y":2}}""", 1, """{"A":1,"B":{"y":2,"x":1}}""", 2, false)]
     [InlineData("""{"A":null}""", 1, """{"A":0}""", 1, false)]
     [InlineData("""{"A":[]}""", 1, """{"A":[[]]}""", 2, false)]
     [InlineData("""{}""", 1, """{"Id":"00000000-0000-0000-0000-000000000000","At":"0001-01-01T00:00:00"}""", 2, true)]
     [InlineData("""{}""", 1, """{"Code":"00"}""", 2, false)]
     [InlineData("""{"A":[1,2]}""", 1, """{"A":[2,1]}""", 2, false)]
     [InlineData("""{"A":[0]}""", 1, """{"A":[0,0]}""", 2, false)]
-    [InlineData("""{"A":[{"N":1}],"B":2}""", 1, """{"B":2,"A":[{"N":1,"Memo":null}],"C":"","D":[],"E":0.0}""", 2, true)]
+    [InlineData("""{"A":[{"N":1}],"B":2}""", 1, """{"A":[{"N":1,"Memo":null}],"C":"","B":2,"D":[],"E":0.0}""", 2, true)]
     public void A_member_that_only_one_build_has_must_be_empty(string first, int build, string second, int other, bool isSame) =>
         Assert.Equal(isSame, StepOf(first, build).HasArgumentsOf(StepOf(second, other)));
 
