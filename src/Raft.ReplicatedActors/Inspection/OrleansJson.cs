@@ -36,6 +36,9 @@ internal static class OrleansJson
     private static bool NamesClass(JsonProperty member) =>
         member.Name == "$type" && member.Value.ToString().Contains(", ", StringComparison.Ordinal);
 
+    /// <summary>Orleans numbers its objects. Any other <c>$id</c>, such as that of a JSON schema, is data.</summary>
+    private static bool IsId(JsonProperty member) => member.Name == "$id" && member.Value.ToString().All(char.IsAsciiDigit);
+
     private static void Write(Utf8JsonWriter json, JsonElement value, TypeInShape? type)
     {
         if (value.ValueKind == JsonValueKind.Array)
@@ -60,7 +63,7 @@ internal static class OrleansJson
         // The state's own class may have a new name. Within it, another name may stand for a derived class.
         if (type is { Type: { } known } declared && (known.Derived is not null || (known.Members is not null && !isRoot)))
             type = WriteClass(json, value, declared);
-        foreach (var member in value.EnumerateObject().Where(member => member.Name != "$id" && !NamesClass(member)))
+        foreach (var member in value.EnumerateObject().Where(member => !IsId(member) && !NamesClass(member)))
         {
             json.WritePropertyName(member.Name);
             Write(json, member.Value, type?.Items ?? type?.Member(member.Name));

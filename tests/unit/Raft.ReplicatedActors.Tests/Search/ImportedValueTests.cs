@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Collections;
@@ -116,6 +117,17 @@ public sealed class ImportedValueTests
     }
 
     [Fact]
+    public async Task Only_an_id_that_is_a_number_is_a_mark_of_Orleans()
+    {
+        var forms = new Things<Form>();
+
+        await forms.Bank.Inspector.States.ImportAsync(
+            "Thing", [Quoted("{'name':'a','state':{'$id':'1','$type':'Form, Shop','Schema':{'$id':'https://example.com/a'}}}")]);
+
+        Assert.Equal(Quoted("{'$id':'https://example.com/a'}"), forms.Read("a", form => form.Schema));
+    }
+
+    [Fact]
     public async Task A_local_date_of_an_export_stays_local()
     {
         await ImportAsync(
@@ -145,6 +157,8 @@ public sealed class ImportedValueTests
     internal abstract record Payment;
 
     internal sealed record Card(int No, DateOnly Until) : Payment;
+
+    internal sealed record Form(JsonElement? Schema = null);
 
     internal sealed class Order
     {
