@@ -82,8 +82,8 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
         job.Change is { Steps.Count: > 0 } change && change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;
 
     /// <summary>A state of many small objects counts as a longer one.</summary>
-    private int SizeOf(ActorJob job, ActorRecord? actor) =>
-        (int)(Memory.Weights.Of(job.HasHandler ? job.Kind : null, actor?.State.Length ?? 0) / HeapBudget.ObjectPerByte);
+    private int SizeOf(ActorJob job, ActorRecord? actor) => int.CreateSaturating(
+        Memory.Weights.Of(job.HasHandler ? job.Kind : null, actor?.State.Length ?? 0) / HeapBudget.ObjectPerByte);
 
     private long WeightOf(int stateBytes, Activation activation, long own) =>
         Math.Min((stateBytes * own) + (activation.SentBytes * OfHandler), Memory.Budget.MaxWeight)

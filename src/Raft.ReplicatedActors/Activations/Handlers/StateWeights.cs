@@ -22,9 +22,11 @@ internal sealed class StateWeights(HeapBudget heap)
 
     private readonly ConcurrentDictionary<ActorKind, (long PerByte, int Largest)> _known = new();
 
-    /// <summary>Returns what the objects of a state take.</summary>
-    public long Of(ActorKind? kind, int bytes) =>
-        bytes * (kind is not null && _known.TryGetValue(kind, out var known) ? known.PerByte : HeapBudget.ObjectPerByte);
+    /// <summary>Returns what the objects of a state take. A burst after a start comes before the first measurement.</summary>
+    public long Of(ActorKind? kind, int bytes) => bytes * (
+        bytes < MinBytes || !heap.Measures ? HeapBudget.ObjectPerByte
+        : kind is not null && _known.TryGetValue(kind, out var known) ? known.PerByte
+        : MaxPerByte / 2);
 
     /// <summary>Whether a state that commands have built must be read back: none of about its size was measured.</summary>
     public bool IsUnknown(ActorKind kind, int bytes) =>

@@ -50,6 +50,20 @@ public sealed class HeapBudgetTests
     }
 
     [Fact]
+    public void A_state_counts_as_one_of_tiny_objects_until_its_kind_is_measured()
+    {
+        var heap = new HeapBudget(1L << 30) { Measures = true };
+        var restarted = new Things<Box>(heap: heap);
+        Fill(1);
+        restarted.Bank.TakeOver(_things.Bank);
+        restarted.Bank.Node.HoldsHandlers = true;
+
+        _ = restarted.BeginRead("b0", box => box.Count);
+
+        Assert.InRange(heap[HeapHolder.Handlers], 30 * Large, 40 * Large);
+    }
+
+    [Fact]
     public void A_page_of_large_states_ends_early_and_the_next_ones_have_the_rest()
     {
         Fill(5);
