@@ -131,7 +131,7 @@ public sealed class HeapBudgetTests
         _heap.Add(HeapHolder.Handlers, -_heap.Max);
         _things.Pass(TimeSpan.FromSeconds(1));
 
-        Assert.Equal("1", Deployments.Now(call));
+        Assert.Equal(("1", 1), (Deployments.Now(call), _things.Bank.Node.LateReadings));
     }
 
     [Theory]

@@ -201,6 +201,23 @@ public sealed class ResumptionTests : WorkerTests
     }
 
     [Fact]
+    public void The_step_precedes_the_decision_of_a_callee_that_has_begun_without_waiting_for_it()
+    {
+        var transfer = Transfer();
+        Gate.SetResult();
+        Now(Get("from").AskAsync(new Add(0)));
+        Node.HoldsCommits = true;
+        _ = Get("ann").AskAsync(transfer);
+        Node.ForgetLastCommand();
+
+        Node.Commit(1);
+        Node.HoldsCommits = false;
+        Node.FailOver();
+
+        Assert.Equal((1, 1), (CountOf("from"), CountOf("to")));
+    }
+
+    [Fact]
     public void If_its_decision_is_lost_it_runs_again_before_the_commands_that_wait()
     {
         var next = new Work(Script(async (state, context) =>

@@ -18,6 +18,9 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onApplied)
     : SynchronizationContext, IStateMachineTurns, IDecidingLeader, IHandlerRunner
 {
+    /// <summary>A bug that keeps the node busy for ever must fail its test, not hang it.</summary>
+    private const int MaxSteps = 2_000_000;
+
     private readonly Queue<Action> _work = new();
     private readonly Queue<HandlerJob> _heldJobs = new();
     private readonly List<Timer> _timers = [];
@@ -72,6 +75,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     public bool LosesCalls { get; set; }
 
     public List<ReadOnlyMemory<byte>> LostCalls { get; } = [];
+
+    /// <summary>The number of queries that have said that they read the state on a later turn.</summary>
+    public int LateReadings { get; private set; }
 
     /// <summary>The idempotency key of the next command; null for none.</summary>
     public string? NextKey { get; set; }
@@ -193,8 +199,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         _isRunning = true;
         try
         {
-            while (Next() is { } next)
+            for (var steps = 0; Next() is { } next; steps++)
             {
+                if (steps == MaxSteps) throw new InvalidOperationException("The node does not come to rest.");
                 SetSynchronizationContext(this);
                 next();
             }
@@ -330,6 +337,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public ClusterId Cluster => node.Cluster;
 
         public bool IsLinearizable { get; init; }
+
+        public void OnReading() => node.LateReadings++;
 
         public void Answer(ReadOnlyMemory<byte> answer) =>
             node.Reply(() => Reply.SetResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(node.Log.Count), answer)));
