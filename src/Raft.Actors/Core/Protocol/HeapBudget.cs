@@ -51,6 +51,14 @@ internal sealed class HeapBudget(long heapBytes)
         this[holder],
         holder == HeapHolder.IdleActors ? heapBytes : Math.Max(Max / 4, Max - Work + this[holder])));
 
+    /// <summary>
+    /// The share of the idle actors that may stay; null if all may. An eighth more leaves than is needed, so that the next call
+    /// does not ask all groups again.
+    /// </summary>
+    public double? IdleShare => this[HeapHolder.IdleActors] is > 0 and var idle && Work + idle > Max
+        ? Math.Max(0, (Max - (Max / 8.0) - Work) / idle)
+        : null;
+
     private long Work =>
         this[HeapHolder.Handlers] + this[HeapHolder.Commands] + this[HeapHolder.Bodies] + this[HeapHolder.Pages];
 
@@ -77,10 +85,7 @@ internal sealed class HeapBudget(long heapBytes)
     public void Add(HeapHolder holder, long bytes)
     {
         Interlocked.Add(ref _held[(int)holder], bytes);
-
-        // An eighth more leaves than is needed, so that the next call does not ask all groups again.
-        if (bytes > 0 && this[HeapHolder.IdleActors] is > 0 and var idle && Work + idle > Max)
-            Short?.Invoke(Math.Max(0, (Max - (Max / 8.0) - Work) / idle));
+        if (bytes > 0 && IdleShare is { } share) Short?.Invoke(share);
     }
 
     /// <summary>Returns bytes that are held until they are disposed of; null if there is no room.</summary>

@@ -80,6 +80,12 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
         turns.Post(Serve);
     }
 
+    /// <summary>A handler is about to start. Idle actors that left on a later turn would be too late for it.</summary>
+    public void MakeRoom()
+    {
+        if (_held[(int)HeapHolder.IdleActors] > 0 && budget.IdleShare is { } share) Short?.Invoke(share);
+    }
+
     /// <summary>Takes back what a handler has, although it may still run and ask for more.</summary>
     public void Close(ref long held) => Hold(ref held, Closed);
 

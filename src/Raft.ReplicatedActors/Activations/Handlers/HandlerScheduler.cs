@@ -57,6 +57,7 @@ internal sealed class HandlerScheduler(
 
     public void Start(HandlerJob job)
     {
+        Memory.MakeRoom();
         Watch(job);
         host.Runner.Run(job);
     }

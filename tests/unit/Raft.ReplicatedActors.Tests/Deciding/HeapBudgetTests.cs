@@ -50,6 +50,14 @@ public sealed class HeapBudgetTests
     }
 
     [Fact]
+    public void Idle_actors_have_left_when_the_handler_begins_that_needs_their_room()
+    {
+        Fill(10);
+
+        Assert.Equal("true", _things.Read("b0", _ => _heap[HeapHolder.IdleActors] + _heap[HeapHolder.Handlers] <= _heap.Max));
+    }
+
+    [Fact]
     public void A_state_counts_as_one_of_tiny_objects_until_its_kind_is_measured()
     {
         var heap = new HeapBudget(1L << 30) { Measures = true };
