@@ -64,9 +64,9 @@ internal static class RerunCheck
         if (method.Parameters.IsEmpty || !branch.OfType<IAwaitOperation>().Any(WaitsOutside)) return [];
         var different = method.Parameters.Where(one => !one.IsToken()).SelectMany(flow.UsesOf).SelectMany(flow.From);
         return branch.Where(call => IsAwaitedCommand(call) && call.Parent is IAwaitOperation
-            {
-                Type.SpecialType: not SpecialType.System_Void, Parent: not IExpressionStatementOperation,
-            })
+        {
+            Type.SpecialType: not SpecialType.System_Void, Parent: not IExpressionStatementOperation,
+        })
             .Except(different.Select(step => step.User));
     }
 
