@@ -188,12 +188,19 @@ public sealed class SqliteJournalTests : JournalSuite
         return long.Parse(JournalFile.Query(connection, sql), CultureInfo.InvariantCulture);
     }
 
+    /// <summary>A stopped node has no write-ahead log.</summary>
     private protected override void BeginNewestEvents()
     {
-        // A stopped node has no write-ahead log.
+        foreach (var folder in Directory.GetDirectories(Root.Path).Where(one => File.Exists($"{one}/journal.db")))
+            File.Copy($"{folder}/journal.db", $"{folder}.earlier", overwrite: true);
     }
 
-    private protected override void LoseNewestEvents(string node) => File.Delete(Root.File($"{node}/journal.db-wal"));
+    /// <summary>On a slow machine, a checkpoint has moved some of them from the write-ahead log into the database.</summary>
+    private protected override void LoseNewestEvents(string node)
+    {
+        File.Delete(Root.File($"{node}/journal.db-wal"));
+        File.Move(Root.File($"{node}.earlier"), Root.File($"{node}/journal.db"), overwrite: true);
+    }
 
     private protected override void Empty(string node) => File.Delete(Root.File($"{node}/journal.db"));
 
