@@ -25,9 +25,16 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     private static readonly TimeSpan Handover = TimeSpan.FromSeconds(15);
 
     private volatile ArchiveState? _state;
+    private volatile ServiceCut? _reported;
 
     /// <inheritdoc cref="BackupMemory.FormerNews"/>
     public GetCommitPosition? FormerNews { get; init; }
+
+    /// <summary>
+    /// The point of the newest news, if this process sent that. News makes a point look newer by the time that it took to
+    /// arrive, so its sender must go by its own record, or nobody would warn.
+    /// </summary>
+    private ServiceCut? Reported => _reported is { } cut && !(service.Process.News?.UnchangedAt > cut.Date) ? cut : null;
 
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task RunAsync(CancellationToken stop)
@@ -52,7 +59,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
             state?.IsHurried = true;
             var own = await service.First.TryAskAsync<CommitPosition>(service.Self, new GetCommitPosition(), stop)
                 .ConfigureAwait(false);
-            var age = service.Now - state?.Restorable?.Began ?? own?.RestorableAge;
+            var age = service.Now - (state?.Restorable ?? Reported)?.Began ?? own?.RestorableAge;
             if (own?.Cluster.IsDrill() == true || age <= waited)
             {
                 if (state is not null) Report(state, problems: [], stop);
@@ -151,6 +158,7 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
     {
         var (header, problem) = (state.End?.Header, Array.Find(problems, one => one is not null));
         var (generations, age) = (header?.Generations ?? [], service.Now - state.Restorable?.Began);
+        _reported = state.Restorable ?? _reported;
         if (header is { Current: null } && generations.Count > 0)
             problem ??= "The archive has a gap, and new bases are being uploaded.";
         var (audit, history) = (state.Audit, state.End?.History.Name);

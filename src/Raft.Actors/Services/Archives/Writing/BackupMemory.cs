@@ -42,13 +42,12 @@ internal sealed class BackupMemory(string? folder)
             ? new GetCommitPosition { History = history, UnchangedAt = date }
             : null;
 
-    /// <summary>It is written every few seconds and promises nothing, so it does not wait for the disk.</summary>
     /// <exception cref="IOException">The disk has failed.</exception>
     public void KeepUnchanged(HistoryName history, DateTimeOffset date)
     {
         if (folder is null) return;
         var text = string.Create(CultureInfo.InvariantCulture, $"{history.Number} {history.Began} {date:O}\n");
-        lock (_lock) File.WriteAllText(Path.Combine(folder, IdleFileName), text);
+        lock (_lock) FileSync.Replace(Path.Combine(folder, IdleFileName), text);
     }
 
     public void Forget()

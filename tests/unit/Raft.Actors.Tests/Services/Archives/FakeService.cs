@@ -29,6 +29,11 @@ internal sealed class FakeService(FakeStorage storage, string letters)
     /// <summary>The service whose news it gets, instead of leading; null if it leads.</summary>
     public FakeService? Leader { get; init; }
 
+    public bool Leads { get; set; } = true;
+
+    /// <summary>The age of the newest point by the news that its node has.</summary>
+    public TimeSpan? HeardAge { get; set; }
+
     /// <summary>The number of entries that a snapshot has replaced.</summary>
     public int Dropped { get; set; }
 
@@ -173,8 +178,9 @@ internal sealed class FakeService(FakeStorage storage, string letters)
         {
             case GetCommitPosition get:
                 (Status, Process.News) = (get.Status ?? Status, get.History is null ? Process.News : get);
-                return new CommitPosition(Self, Cluster, Term, PointAt(Letters.Length))
+                return new CommitPosition(Self, Cluster, Term, Leads ? PointAt(Letters.Length) : null)
                 {
+                    RestorableAge = HeardAge,
                     IsArchived = true,
                     ApplyBuild = Build,
                     Voters = [new Incarnation(Self, Journal: 7)],

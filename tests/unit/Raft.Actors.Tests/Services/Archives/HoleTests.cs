@@ -46,6 +46,18 @@ public sealed class HoleTests
     }
 
     [Fact]
+    public void A_former_leader_warns_at_its_stop_although_its_own_late_news_makes_the_last_point_look_new()
+    {
+        var service = Start("a");
+        service.Leads = false;
+        service.Write("b").HeardAge = TimeSpan.Zero;
+
+        service.Stop();
+
+        Assert.Contains("may lack the writes of the last", service.Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_orderly_stop_notes_that_an_idle_service_has_not_changed()
     {
         var service = Start("a");
