@@ -1,23 +1,46 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.RocksDb;
 
-/// <summary>Collects garbage, and returns its memory, whenever the process exceeds its <see cref="MemoryBudget"/>.</summary>
+/// <summary>
+/// Keeps the heap within a small container: it lowers the heap's limit to what fits, and collects garbage whenever the process
+/// exceeds its <see cref="MemoryBudget"/>.
+/// </summary>
 internal static class HeapTrimmer
 {
     /// <summary>The runtime reports its memory only as of the last collection, and knows nothing of the engine's.</summary>
     private const string Pages = "/proc/self/statm";
+
+    private const string LimitSetting = "GCHeapHardLimit";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Begins, if the process is short of room. It goes on as long as the engine is loaded, which is for good.</summary>
     public static void LeaveRoomFor(long cacheBytes)
     {
-        var memory = GC.GetGCMemoryInfo();
-        var budget = MemoryBudget.Of(memory.TotalAvailableMemoryBytes, memory.HighMemoryLoadThresholdBytes, cacheBytes);
-        if (budget is not null && File.Exists(Pages)) _ = TrimAsync(budget);
+        var memory = ProcessMemory.OfProcess;
+        if (!memory.IsTight(cacheBytes)) return;
+        if (memory.SafeHeapBytes(cacheBytes) is var safe && safe < memory.HeapBytes) Lower(safe);
+        NativeHeap.KeepNoLargeBlocks();
+        if (File.Exists(Pages)) _ = TrimAsync(new MemoryBudget(memory.HeapBytes));
+    }
+
+    /// <summary>One large allocation is faster than any look. Beyond the limit it fails a call, and not the process.</summary>
+    private static void Lower(long limit)
+    {
+        AppContext.SetData(LimitSetting, (ulong)limit);
+        try
+        {
+            GC.RefreshMemoryLimit();
+        }
+        catch (InvalidOperationException)
+        {
+            // The program's own objects need more already.
+            AppContext.SetData(LimitSetting, data: null);
+        }
     }
 
     private static async Task TrimAsync(MemoryBudget budget)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.RocksDb;
 
@@ -19,7 +20,7 @@ internal sealed class ProcessStores
     /// <param name="bytes">The memory of all stores; 0 for a quarter of what the process may use.</param>
     public ProcessStores(long bytes)
     {
-        _bytes = bytes > 0 ? bytes : Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, MaxAutomaticBytes);
+        _bytes = bytes > 0 ? bytes : Math.Min(ProcessMemory.OfProcess.HeapBytes / 4, MaxAutomaticBytes);
         _loaded = new(Load);
     }
 

@@ -4,7 +4,7 @@ namespace Raft.Actors.Protocol;
 /// The part of a process's heap that loads may fill (docs/design/memory.md). Holders say about what they use; work is admitted as
 /// if no actor were idle, and idle actors then make room. Thread-safe.
 /// </summary>
-/// <param name="heapBytes">The limit of the heap.</param>
+/// <param name="heapBytes">The heap that loads may count on.</param>
 internal sealed class HeapBudget(long heapBytes)
 {
     /// <summary>A value is in the heap about a dozen times on its way from an object to the log and back.</summary>
@@ -24,7 +24,7 @@ internal sealed class HeapBudget(long heapBytes)
     /// <summary>Asks the owners of idle actors to keep only this share of them. It is raised on any thread.</summary>
     public event Action<double>? Short;
 
-    public static HeapBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Measures = true };
+    public static HeapBudget OfProcess { get; } = new(ProcessMemory.OfProcess.UsableHeapBytes) { Measures = true };
 
     /// <summary>A budget that is never short, for what must not depend on the machine.</summary>
     public static HeapBudget Ample => new(1L << 50);

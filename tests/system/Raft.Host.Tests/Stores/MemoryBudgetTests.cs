@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Actors.RocksDb;
 using Xunit;
 
@@ -8,18 +9,35 @@ public sealed class MemoryBudgetTests
     private readonly MemoryBudget _budget = new(288);
 
     [Theory]
-    [InlineData(512, 48, 384)]
-    [InlineData(256, 24, 192)]
-    [InlineData(2048, 512, 1536)]
-    public void A_process_that_is_short_of_room_keeps_to_three_quarters_of_its_container(long container, long cache, long mib) =>
-        Assert.Equal(mib << 20, Budget(container * 3 / 4, container, cache)?.Bytes);
+    [InlineData(256, 24, 128)]
+    [InlineData(512, 48, 352)]
+    [InlineData(1024, 96, 768)]
+    [InlineData(2048, 512, 1424)]
+    public void The_heap_of_a_tight_container_ends_before_the_kernel_would_kill_the_process(long container, long cache, long safe)
+    {
+        var memory = Memory(container * 3 / 4, container);
+
+        Assert.True(memory.IsTight(cache << 20));
+        Assert.Equal(safe << 20, memory.SafeHeapBytes(cache << 20));
+    }
 
     [Theory]
-    [InlineData(1536, 2048, 192)]
-    [InlineData(448, 512, 48)]
-    [InlineData(512, 512, 48)]
-    public void A_large_container_a_limit_of_the_user_and_no_container_need_no_budget(long heap, long memory, long cache) =>
-        Assert.Null(Budget(heap, memory, cache));
+    [InlineData(256, 128)]
+    [InlineData(512, 288)]
+    [InlineData(1024, 752)]
+    public void Loads_count_only_on_the_heap_that_fits_into_a_small_container(long container, long usable) =>
+        Assert.Equal(usable << 20, Memory(container * 3 / 4, container).UsableHeapBytes);
+
+    [Theory]
+    [InlineData(1536, 2048)]
+    [InlineData(448, 512)]
+    [InlineData(512, 512)]
+    public void A_large_container_a_limit_of_the_user_and_no_container_keep_the_whole_heap(long heap, long memory)
+    {
+        Assert.False(Memory(heap, memory).IsTight((heap / 8) << 20));
+        Assert.Equal(heap << 20, Memory(heap, memory).SafeHeapBytes((heap / 8) << 20));
+        Assert.Equal(heap << 20, Memory(heap, memory).UsableHeapBytes);
+    }
 
     [Fact]
     public void Garbage_is_collected_once_the_process_is_beyond_its_budget()
@@ -57,6 +75,5 @@ public sealed class MemoryBudgetTests
 
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
 
-    private static MemoryBudget? Budget(long heap, long memory, long cache) =>
-        MemoryBudget.Of(heap << 20, (memory << 20) * 9 / 10, cache << 20);
+    private static ProcessMemory Memory(long heap, long memory) => new(heap << 20, (memory << 20) * 9 / 10);
 }
