@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Dashboard;
@@ -96,15 +97,15 @@ public static class RaftEndpointExtensions
     }
 
     private static void RequireTokens(
-        RouteGroupBuilder api, IEndpointRouteBuilder open, RaftEndpointOptions options, GroupChoice choice)
+        RouteGroupBuilder api, RouteGroupBuilder open, RaftEndpointOptions options, GroupChoice choice)
     {
-        var services = open.ServiceProvider;
+        var services = ((IEndpointRouteBuilder)open).ServiceProvider;
         var token = options.Token ?? OperatorToken.Of(services);
         var operators = new OperatorAccess(token);
         api.WithMetadata(operators);
         if (!options.IssueTokens) operators.Guard(api);
         var logins = options.IssueTokens
-            ? IssueTokens(api, options, choice, token, operators.Logins)
+            ? IssueTokens(api, open, options, choice, token, operators.Logins)
             : new LoginRoutes(operators.Logins, secret => new(operators.OwnerOf(secret)), audit: null, DashboardOf);
         if (!options.Dashboard) return;
         logins.Map(api, open);
@@ -113,13 +114,17 @@ public static class RaftEndpointExtensions
 
     /// <returns>The routes of login links that stand for these tokens.</returns>
     private static LoginRoutes IssueTokens(
-        RouteGroupBuilder api, RaftEndpointOptions options, GroupChoice choice, string root, Logins logins)
+        RouteGroupBuilder api, RouteGroupBuilder open, RaftEndpointOptions options, GroupChoice choice, string root,
+        Logins logins)
     {
         var services = ((IEndpointRouteBuilder)api).ServiceProvider;
         var access = new AccessClient(Client, isOfService: true);
         var tokens = new TokenCache(access, () => root, TimeProvider.System) { HashOfSecret = logins.TokenHashOf };
-        var audit = new AuditTrail(access, services.GetRequiredService<ILoggerFactory>());
-        var guard = new TokenGuard(tokens, audit, RequireOwnGroup, auditsWrites: false);
+        var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        var audit = new AuditTrail(access, services.GetRequiredService<ILoggerFactory>(), TimeProvider.System, stopping);
+        var guard = new TokenGuard(tokens, audit, RequireOwnGroup);
+        api.Around(audit.WatchAsync);
+        open.Around(audit.WatchAsync);
         api.AddEndpointFilter(async (context, next) =>
         {
             var http = context.HttpContext;

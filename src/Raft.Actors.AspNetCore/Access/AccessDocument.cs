@@ -78,9 +78,17 @@ internal static class AccessDocument
             ApiDocument.Query(
                 "before", "Only records with a lower index.", new OpenApiSchema { Type = JsonSchemaType.Integer }, 4711),
             ApiDocument.Query("limit", "Maximum number of records.", InspectionDocument.Limit(AccessState.MaxPage)),
+            ApiDocument.Query(
+                "contains", "Only records with this text in `who`, `from` or `what`, in any case.", ApiDocument.Text(), "ann"),
+            ApiDocument.Query(
+                "outcome",
+                "Only records with this outcome.",
+                new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. AuditRecords.Outcomes] },
+                AuditRecords.Done),
         ],
         Answer = "The records, the newest first.",
-        Example = new AuditAnswer([new AuditRecordAnswer(4710, Time, "ann", "10.0.0.7", "DELETE /api/members/n4")]),
+        Example = new AuditAnswer(
+            [new AuditRecordAnswer(4710, Time, "ann", "10.0.0.7", "DELETE /api/members/n4", AuditRecords.Done, Status: 200)]),
         Problems = new Dictionary<int, string> { [400] = "A parameter is invalid.", [503] = NoLeader },
     };
 

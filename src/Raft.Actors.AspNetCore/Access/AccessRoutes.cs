@@ -125,10 +125,17 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
         {
             Before = QueryParameters.Number(request, "before", long.MaxValue, min: 1, long.MaxValue),
             Limit = (int)QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, AccessState.MaxPage),
+            Contains = QueryParameters.Text(request, "contains"),
+            Outcome = QueryParameters.Text(request, "outcome"),
         };
+        if (range.Outcome.Length > 0 && !AuditRecords.Outcomes.Contains(range.Outcome))
+            throw QueryParameters.Bad("outcome", $"outcome is '{range.Outcome}'; it must be done, refused, failed or unknown.");
         var page = await ReadAsync(new AccessQuery { Audit = range }, AuditPage.Parser, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(new AuditAnswer([.. page.Records.Select(record => new AuditRecordAnswer(
-            record.Index, DateTimeOffset.FromUnixTimeMilliseconds(record.At), record.Who, record.From, record.What))]));
+
+        // A leader of the last release neither joins nor filters its records.
+        return RaftJson.Answer(new AuditAnswer(
+            [.. AuditRecords.Select(page.Records, range).Select(AuditRecordAnswer.Of)],
+            page.Records.Count == range.Limit ? page.Records[^1].Index : null));
     }
 
     private async Task<T> ReadAsync<T>(AccessQuery query, MessageParser<T> parser, CancellationToken cancellationToken)

@@ -12,8 +12,7 @@ namespace Raft.Actors.AspNetCore.Access;
 /// <param name="tokens">The tokens.</param>
 /// <param name="audit">The audit trail.</param>
 /// <param name="check">A further check of the server, which throws. The caller is null if the token is wrong.</param>
-/// <param name="auditsWrites">Whether writes of keys are recorded, too.</param>
-internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<HttpContext, Caller?> check, bool auditsWrites)
+internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<HttpContext, Caller?> check)
 {
     /// <summary>Gives a request its <see cref="Caller"/> and its scope as features.</summary>
     /// <param name="context">The request.</param>
@@ -24,6 +23,9 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
     {
         var secret = BearerToken.Of(context.Request);
         var caller = await tokens.FindAsync(secret, mayBeStale: needed == Role.Read).ConfigureAwait(false);
+
+        // The audit trail names the sender of a refused request, too.
+        context.Features.Set(caller);
         check(context, caller);
         if (caller is null) throw Unauthorized(context);
         if (caller.Scope is not null && !LimitedRoutes.Include(context.Request.Method, inApi))
@@ -32,7 +34,6 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
             throw Forbidden(caller, $"has the role {Roles.NameOf(caller.Role)}, and this needs {Roles.NameOf(needed)}");
         if (!HttpMethods.IsGet(context.Request.Method) || inApi == "backup")
             await PrepareChangeAsync(context, caller, inApi, isWrite: needed == Role.Write).ConfigureAwait(false);
-        context.Features.Set(caller);
         if (caller.Scope is { } scope) context.Features.Set(scope);
         if (caller.Name != Caller.Root.Name) context.Features.Set(new IssuedToken(caller.Name));
         if (!IsStream(context)) return;
@@ -72,8 +73,8 @@ internal sealed class TokenGuard(TokenCache tokens, AuditTrail audit, Action<Htt
         if (!isWrite) await audit.RecordAsync(context, caller, hasStates ? default : body).ConfigureAwait(false);
 
         // A record would cost each keep-alive a log entry.
-        if (isWrite && auditsWrites && inApi != Roles.KeepAlive)
-            await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
+        if (isWrite && inApi != Roles.KeepAlive)
+            await audit.RecordWriteAsync(context, caller, inApi == Roles.Transaction ? body : default).ConfigureAwait(false);
     }
 
     /// <summary>A stream of events, or a wait for a lock, ends when its token is revoked or expires.</summary>

@@ -20,7 +20,11 @@ internal sealed class TransactionRoutes(Func<HttpRequest, KeyValueClient> store)
     private async Task<IResult> TransactAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var body = await RequestBody.ReadTransactionAsync(request, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(await RunAsync(request, TransactionBody.Parse(body), cancellationToken).ConfigureAwait(false));
+        var answer = await RunAsync(request, TransactionBody.Parse(body), cancellationToken).ConfigureAwait(false);
+
+        // The audit trail says which branch has run, and the status does not.
+        request.HttpContext.Features.Set(answer);
+        return RaftJson.Answer(answer);
     }
 
     /// <summary>A variable that is not set leaves the key or the prefix empty, which must not delete all keys.</summary>

@@ -54,7 +54,7 @@ internal static class RaftApi
         var api = builder.Build();
         var access = new AccessClient(client);
         var logins = options.Logins ?? new Logins(options.Time);
-        var (tokens, audit) = (TokensOf(options, access, logins), new AuditTrail(access, ProgramLog.Factory));
+        var (tokens, audit) = (TokensOf(options, access, logins), AuditOf(options, access, api.Lifetime));
         Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
         new RaftRoutes
@@ -99,11 +99,14 @@ internal static class RaftApi
         ? new TokenCache(access, options.Security.Root.Read, options.Time) { HashOfSecret = logins.TokenHashOf }
         : null;
 
+    private static AuditTrail AuditOf(ApiOptions options, AccessClient access, IHostApplicationLifetime lifetime) =>
+        new(access, ProgramLog.Factory, options.Time, lifetime.ApplicationStopping) { HasWrites = options.Security.AuditsWrites };
+
     /// <summary>What every request goes through.</summary>
     private static void Use(WebApplication api, ApiOptions options, TokenCache? tokens, AuditTrail audit)
     {
         var limits = api.Services.GetRequiredService<ClientLimits>();
-        var byToken = tokens is null ? null : new TokenGuard(tokens, audit, limits.Count, options.Security.AuditsWrites);
+        var byToken = tokens is null ? null : new TokenGuard(tokens, audit, limits.Count);
         var (guard, access) = (new OriginGuard(options.Hosts, HowToList), new AccessGuard(options, byToken, limits));
         if (options.Security.HasHttps || options.Security.MonitoringHasHttps)
             api.MapWhen(ProtocolSwitch.IsPlain, plain => new PlainHttp(options, limits).Configure(plain, guard));
@@ -112,6 +115,7 @@ internal static class RaftApi
         api.UseGetForHead();
         api.UseRouting();
         api.UseRoutingProblems(options);
+        if (tokens is not null) api.Use(audit.WatchAsync);
         api.Use(guard.InvokeAsync);
         if (options.Security is not { RequiresTokens: false, MaxRate: 0, Monitoring: null }) api.Use(access.InvokeAsync);
         api.UseDocs(options);

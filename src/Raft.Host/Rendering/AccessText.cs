@@ -1,5 +1,6 @@
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Formatting;
+using Raft.Actors.StateMachines.KeyValue.Access;
 
 namespace Raft.Host.Rendering;
 
@@ -24,7 +25,8 @@ internal static class AccessText
     /// <summary>Writes the newest record last, as a log does.</summary>
     public static void Write(TextWriter output, AuditAnswer answer) => Terminal.WriteTable(
         output,
-        ["#INDEX", "WHEN", "WHO", "FROM", "WHAT"],
+        ["#INDEX", "WHEN", "WHO", "FROM", "OUTCOME", "WHAT"],
         answer.Records.Reverse().Select(record => new TableRow(
-            Tone.Plain, record.Index, $"{record.At:u}", record.Who, record.From, record.What)));
+            record.Outcome == AuditRecords.Done ? Tone.Plain : Tone.Warning,
+            record.Index, $"{record.At:u}", record.Who, record.From, record.Summary(), record.What)));
 }

@@ -14,6 +14,7 @@ namespace Raft.Host.Commands.Securing;
 internal static class AccessCommands
 {
     private const string Tokens = "/api/tokens";
+    private const string Any = "any";
     private const string NoTokens = "this node issues no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
         + " a service must set Raft:Api:IssueTokens, or IssueTokens and AllowChanges in MapRaft.";
 
@@ -34,9 +35,16 @@ internal static class AccessCommands
     {
         var limit = NumberOption.Create("--limit", "Number of records.", standard: 50, min: 1, AccessState.MaxPage);
         var before = NumberOption.Position("--before", "Show only records with a lower index.");
-        var command = new ClientCommand("audit", "Show who did what, when and from where.", "the records") { limit, before };
+        var contains = TextOption.Create("--contains", "Show only records with this in the name, address or request.", "TEXT");
+        var outcome = ChoiceOption.Create("--outcome", "Show only records that ended so.", [Any, .. AuditRecords.Outcomes]);
+        var command = new ClientCommand("audit", "Show who did what, when, from where, and how it ended.", "the records")
+        {
+            limit, before, contains, outcome,
+        };
         return command.Does((call, cancellationToken) => call.ShowAsync<AuditAnswer>(
-            $"/api/audit?limit={call.Parsed.GetValue(limit)}&before={call.Parsed.GetValue(before) ?? long.MaxValue}",
+            $"/api/audit?limit={call.Parsed.GetValue(limit)}&before={call.Parsed.GetValue(before) ?? long.MaxValue}"
+                + (call.Parsed.GetValue(contains) is { Length: > 0 } text ? $"&contains={Uri.EscapeDataString(text)}" : "")
+                + (call.Parsed.GetValue(outcome) is var wanted and not Any ? $"&outcome={wanted}" : ""),
             AccessText.Write,
             cancellationToken), NoTokens);
     }

@@ -72,6 +72,7 @@ public sealed class CertificateTests : IDisposable
         await SaysAsync("kv put colour red", ann, 0, "colour is set");
         await SaysAsync("audit", ann, 1, "this needs admin");
         await SaysAsync("audit", root, 0, "POST /api/tokens");
+        await SaysAsync("audit --outcome refused --contains audit", root, 0, "refused (403)");
         await SaysAsync("token revoke ann", root, 0, "ann is revoked");
         await SaysAsync("status", ann, 1, "wrong or revoked");
         await SaysAsync("cert init", new() { ["RAFT_CERTS"] = _data.File("other") }, 0, "Created");

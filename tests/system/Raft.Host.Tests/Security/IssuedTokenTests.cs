@@ -39,6 +39,10 @@ public sealed class IssuedTokenTests : IDisposable
         await Assert.ThrowsAsync<HttpRequestException>(watch.Content.ReadAsStringAsync).WaitAsync(TimeSpan.FromMinutes(1));
         using var audit = await SendAsync(Root, "GET audit");
         Assert.Contains("DELETE /api/store/api/tokens/carts", await audit.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        using var refused = await SendAsync(Root, "GET audit?outcome=refused&contains=carts");
+        Assert.Contains("PUT /api/store/api/kv/users/1", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        using var done = await SendAsync(Root, "GET audit?outcome=done");
+        Assert.Contains("tokens/carts", await done.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ internal sealed class AccessState
 {
     public const int MaxTokens = 1000;
 
-    /// <summary>The number of records that are kept of each kind: writes must not push out what administrators did.</summary>
+    /// <summary>The number of records that are kept of each kind: nobody else must push out what administrators did.</summary>
     public const int MaxRecords = 10_000;
 
     /// <summary>So many records fit into an answer.</summary>
@@ -67,11 +67,8 @@ internal sealed class AccessState
         return WriteOutcome.Done;
     }
 
-    public AuditPage Read(AuditRange range)
-    {
-        var newest = _others.Concat(_writes).Where(r => r.Index < range.Before).OrderByDescending(r => r.Index);
-        return new AuditPage { Records = { newest.Take(Math.Clamp(range.Limit, 1, MaxPage)) } };
-    }
+    public AuditPage Read(AuditRange range) =>
+        new() { Records = { AuditRecords.Select([.. _others, .. _writes], range).Take(Math.Clamp(range.Limit, 1, MaxPage)) } };
 
     /// <summary>Captures this state, to be written before the keys. Tokens and records never change.</summary>
     public IStateCapture CaptureBefore(IStateCapture keys, bool isOfService) => new Capture(
