@@ -61,11 +61,23 @@ internal sealed record IndexAnswer(
     [property: Description("Whether it has all actors of the kind. Searches wait until then.")] bool Complete,
     [property: Description("Why its build can't end; otherwise null.")] string? Problem)
 {
+    [Description("What it is ordered by: the members of a tuple, or else itself.")]
+    public IReadOnlyList<IndexMemberAnswer> Members { get; init; } = [];
+
     public static IndexAnswer Of(IndexOverview index, KindOverview kind) =>
-        new(index.Name, index.Actors, IsComplete(index, kind), index.Problem);
+        new(index.Name, index.Actors, IsComplete(index, kind), index.Problem)
+        {
+            Members = [.. index.Members.Select(member => new IndexMemberAnswer(member.Name, member.Type, member.Expected))],
+        };
 
     public static bool IsComplete(IndexOverview index, KindOverview kind) => index.Problem is null && index.Actors >= kind.Actors;
 }
+
+/// <summary>A member by which an index is ordered.</summary>
+internal sealed record IndexMemberAnswer(
+    string Name,
+    [property: Description("Such as `text`, `number`, `date`, or the name of an enum.")] string Type,
+    [property: Description("What a search takes as its value.")] string Expected);
 
 /// <summary>A projection of a kind.</summary>
 internal sealed record ProjectionAnswer(

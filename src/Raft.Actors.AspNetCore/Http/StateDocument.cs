@@ -18,7 +18,8 @@ internal static class StateDocument
     public static RouteDocument Search => Read("searchActors", "Find actors by an index", "A page, of about 4 MiB at most.") with
     {
         Description = "Write numbers as in JSON, dates as in ISO 8601, and enums by their names. An empty value is the empty "
-            + "text. In a tuple, the bounds apply to the member after those of `is` and `isNull`.",
+            + "text. In a tuple, the bounds apply to the member after those of `is` and `isNull`. A date without a time is "
+            + "that whole day in UTC.",
         Parameters =
         [
             .. Conditions,
@@ -113,6 +114,12 @@ internal static class StateDocument
         Text("below", "An upper bound that is left out.", "m"),
         Text("atMost", "An upper bound that is included.", "m"),
         Text("startsWith", "The start of an indexed text.", "an"),
+        ApiDocument.Query(
+            "member",
+            "The member of a tuple for which a condition is meant; repeat it for each, in their order. The search is refused if "
+            + "the index would apply one to another member.",
+            new OpenApiSchema { Type = JsonSchemaType.Array, Items = ApiDocument.Text() },
+            new JsonArray("Customer")),
         Prefix,
     ];
 

@@ -37,6 +37,8 @@ internal sealed class StateIndex
         _parts = PartsOf(HasElements ? ElementOf(type) : type) ?? throw Unfit(
             $"{StoredName.Of(type).Local} has no order. Index a computed member that returns a text, a number, a date, an enum "
             + $"or a Guid, a tuple of up to {MaxParts} of those, or a collection of such values");
+        var names = member.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames;
+        PartNames = _parts.Length == 1 ? [Name] : [.. _parts.Select((_, i) => names?.ElementAtOrDefault(i) ?? $"Item{i + 1}")];
 
         var code = new IndexCode(states.Current.Shape);
         code.Add($"{Title} {version} {states.Current.Version} {HasElements} {string.Join(' ', _parts.Select(one => one.Order))}");
@@ -66,6 +68,9 @@ internal sealed class StateIndex
     public bool MayVary { get; }
 
     public IReadOnlyList<OrderedType> Parts => _parts;
+
+    /// <summary>The names of a tuple's members, or else only <see cref="Name"/>.</summary>
+    public IReadOnlyList<string> PartNames { get; }
 
     /// <inheritdoc cref="AddEntries" path="/exception"/>
     public List<string> EntriesOf(object? state)

@@ -19,13 +19,19 @@ internal static class DerivedOverview
             Indexes =
             [
                 .. groups.Values.SelectMany(group => group.Indexes).Where(index => index.Kind == kind.Name)
-                    .GroupBy(index => index.Name).Select(IndexOf).OrderBy(index => index.Name, StringComparer.Ordinal),
+                    .GroupBy(index => index.Name).Select(index => IndexOf(index, catalog))
+                    .OrderBy(index => index.Name, StringComparer.Ordinal),
             ],
             Projections = [.. (catalog.Find(kind.Name)?.Projections ?? []).Select(name => ProjectionOf(name, kind.Name, groups))],
         };
 
-    private static IndexOverview IndexOf(IGrouping<string, IndexInGroup> index) =>
-        new(index.Key, index.Sum(one => one.Indexed), index.FirstOrDefault(one => one.Problem.Length > 0)?.Problem);
+    private static IndexOverview IndexOf(IGrouping<string, IndexInGroup> index, ActorCatalog catalog) =>
+        new(index.Key, index.Sum(one => one.Indexed), index.FirstOrDefault(one => one.Problem.Length > 0)?.Problem)
+        {
+            Members = catalog.Find(index.First().Kind) is { } kind && catalog.Shapes.IndexesOf(kind).Find(index.Key) is { } own
+                ? [.. own.PartNames.Zip(own.Parts, (name, part) => new IndexMember(name, part.Name, part.Expected))]
+                : [],
+        };
 
     private static ProjectionOverview ProjectionOf(string name, string kind, Dictionary<int, GroupOverview> groups)
     {

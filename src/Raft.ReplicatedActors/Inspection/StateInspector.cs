@@ -135,8 +135,8 @@ public sealed class StateInspector
                 : throw new ArgumentException("Name the index of those values.");
         var index = _catalog.Shapes.IndexesOf(KindOf(kind)).Named(search.Index);
         request.Index = index.Name;
-        foreach (var (value, part) in request.Equal.Zip(index.Parts).Where(pair => pair.First.HasText))
-            value.Text = part.Meant(value.Text);
+        OperatorSearch.RequireMembers(index, search);
+        OperatorSearch.Translate(index, request);
         return request;
     }
 }

@@ -44,7 +44,17 @@ public sealed record IndexCheck(long Actors, bool IsComplete, IReadOnlyList<stri
 /// <param name="Name">The name of the indexed member.</param>
 /// <param name="Actors">The number of actors that it has. Searches wait until these are all of the kind.</param>
 /// <param name="Problem">Why its build can't end, as a sentence; otherwise null.</param>
-public sealed record IndexOverview(string Name, long Actors, string? Problem);
+public sealed record IndexOverview(string Name, long Actors, string? Problem)
+{
+    /// <summary>What it is ordered by: the members of a tuple, or else itself. Empty if this build lacks the index.</summary>
+    public IReadOnlyList<IndexMember> Members { get; init; } = [];
+}
+
+/// <summary>A member by which an index is ordered.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Type">Such as <c>text</c>, <c>number</c>, <c>date</c>, or the name of an enum.</param>
+/// <param name="Expected">What a search takes as its value.</param>
+public sealed record IndexMember(string Name, string Type, string Expected);
 
 /// <summary>A projection of a kind.</summary>
 /// <param name="Name">The projection's name.</param>

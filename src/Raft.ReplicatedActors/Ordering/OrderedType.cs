@@ -73,6 +73,20 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
 
     public bool IsNumber => IsReal || ReferenceEquals(this, Number);
 
+    /// <summary>What operators call the type.</summary>
+    public string Name
+    {
+        get => field ?? Order switch
+        {
+            "instant" => "date and time, UTC",
+            "day" => "date",
+            "bool" => Expected,
+            "guid" => "Guid",
+            _ => IsReal ? Number.Order : Order,
+        };
+        private init;
+    }
+
     /// <summary>The interface of a reference to an actor, whose key is its name; null for any other type.</summary>
     private Type? Actor { get; init; }
 
@@ -103,6 +117,11 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
             ? name
             : text;
 
+    /// <summary>Returns the last instant of a day in UTC; null unless this type has instants, and the text is a day.</summary>
+    public string? EndOfDay(string text) => Order == Instant.Order && Others[typeof(DateOnly)].Parse(text) is DateOnly day
+        ? TextOf(day.ToDateTime(TimeOnly.MaxValue, DateTimeKind.Utc))
+        : null;
+
     /// <summary>A date without a kind counts as UTC, because the nodes may be in different time zones.</summary>
     private static DateTime InUtc(DateTime date) => date.Kind == DateTimeKind.Local ? date.ToUniversalTime() : date;
 
@@ -113,6 +132,7 @@ internal sealed record OrderedType(string Order, string Expected, Func<object, s
     /// <summary>Enum.TryParse would combine a list of any enum's members into another member.</summary>
     private static OrderedType OfEnum(Type type) => Number with
     {
+        Name = type.Name,
         Expected = $"one of {string.Join(", ", Enum.GetNames(type).Take(20))}",
         Parse = text => (!text.Contains(',', StringComparison.Ordinal) || type.IsDefined(typeof(FlagsAttribute), inherit: false))
             && (Enum.TryParse(type, text, out var value) || Enum.TryParse(type, text, ignoreCase: true, out value))

@@ -5,7 +5,7 @@ namespace Raft.ReplicatedActors.Search;
 
 /// <summary>
 /// A search with its values as texts: what an operator asks, and the body of a search's <see cref="ActorMessage"/>. Numbers are
-/// written as in JSON, dates as in ISO 8601, and enums by their names.
+/// written as in JSON, dates as in ISO 8601, and enums by their names. A date without a time is that whole day in UTC.
 /// </summary>
 public sealed record StateSearch
 {
@@ -32,6 +32,12 @@ public sealed record StateSearch
 
     /// <summary>The start of a text.</summary>
     public string? StartsWith { get; init; }
+
+    /// <summary>
+    /// The members of a tuple for which the values of <see cref="Is"/> are meant, followed by those of the other conditions. The
+    /// search is refused if the index would apply one to another member. Empty to check nothing.
+    /// </summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
 
     /// <summary>Whether the highest value comes first.</summary>
     public bool IsDescending { get; init; }

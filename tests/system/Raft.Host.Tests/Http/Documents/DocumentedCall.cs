@@ -14,7 +14,11 @@ internal static class DocumentedCall
 
     /// <summary>Returns the example of a parameter; null if the document has none.</summary>
     public static string? ExampleOf(IOpenApiParameter parameter) =>
-        (parameter.Example ?? parameter.Schema?.Examples?.FirstOrDefault() ?? parameter.Schema?.Default)?.ToString();
+        (parameter.Example ?? parameter.Schema?.Examples?.FirstOrDefault() ?? parameter.Schema?.Default) switch
+        {
+            JsonArray repeated => repeated[0]?.ToString(),
+            var example => example?.ToString(),
+        };
 
     /// <summary>Returns whether a parameter names a lease.</summary>
     public static bool IsLease(IOpenApiParameter parameter) =>
