@@ -29,6 +29,9 @@ public sealed class IndexSearchTests(Dashboard dashboard, OrderService service) 
         await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"$count\": 2");
         await page.Page.ClickAsync("#more-actors");
         await Expect(found).ToHaveCountAsync(55);
+        await page.Page.ReloadAsync();
+        await Expect(found).ToHaveCountAsync(55);
+        await Expect(page.Page.Locator("#conditions input").First).ToHaveValueAsync("5");
 
         page.Expected = "status of 400";
         await page.Page.FillAsync("#conditions input", "five");
@@ -56,8 +59,7 @@ public sealed class IndexSearchTests(Dashboard dashboard, OrderService service) 
 
         await page.Page.SelectOptionAsync("#actor-index", "OfCustomer");
         await page.Page.SelectOptionAsync("#conditions select", "isNull");
-        await page.Page.ClickAsync("#add-condition");
-        await page.Page.Locator("#conditions input").Last.FillAsync("1");
+        await page.Page.GetByLabel("Value of Total").First.FillAsync("1");
         await page.Button("Search").ClickAsync();
         await Expect(page.Page.Locator("#no-actors")).ToContainTextAsync("is being built");
         await page.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });

@@ -5,22 +5,32 @@ import { get, parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, refill, say } from "./dom.js";
 import { IndexSearch, summaryOf } from "./index-search.js";
+import { PagedList, troubleOf } from "./paged-list.js";
 import { poll } from "./poll.js";
 import { views } from "./views.js";
 
 const pause = 3000;
-const page = 50;
+const maxPage = 1000;
 
 export class Actors {
   #panel = new ActorPanel();
-  #search = new IndexSearch(() => this.#restart());
+  #list = new PagedList({
+    name: "actors",
+    defaults: { prefix: "", ...IndexSearch.none },
+    fields: { prefix: byId("actor-prefix") },
+    more: byId("more-actors"),
+    readPage: (filter, after, count) => this.#readPage(filter, after, count),
+    draw: () => this.#draw(),
+    isSlow: () => this.#search.index !== null,
+    onAddress: () => this.#search.show(),
+  });
+  #search = new IndexSearch(this.#list);
   #kinds = [];
   /** The kind in the address, which may come before the kinds do; and the one that is listed. */
   #wanted = null;
   #kind = null;
-  #found = [];
-  #next = null;
-  #asked = 0;
+  /** Whether the list has become another one while nobody saw it. */
+  #isAnother = false;
 
   start() {
     byId("find-actor").addEventListener("submit", event => event.preventDefault());
@@ -28,9 +38,7 @@ export class Actors {
       views.select("actors", target.value);
       this.#open(target.value, "");
     });
-    byId("actor-prefix").addEventListener("input", () => (this.#search.submitted ? this.#restart() : this.#find()));
     this.#search.start();
-    byId("more-actors").addEventListener("click", () => this.#more());
     byId("actors").hidden = false;
     views.onAddress("actors", ([kind, ...name]) => this.#open(kind, name.join("/")));
     poll(() => views.shows("actors"), () => this.#refresh(), pause);
@@ -44,7 +52,7 @@ export class Actors {
 
   /** A search is not repeated: it asks the leader of every group, and its pages would move under the reader. */
   async #refresh() {
-    await Promise.all([this.#search.submitted ? null : this.#find(), this.#panel.refresh()]);
+    await Promise.all([this.#search.index ? null : this.#list.read(), this.#panel.refresh()]);
   }
 
   #open(kind, name) {
@@ -58,74 +66,51 @@ export class Actors {
   #chooseKind() {
     const { kind = null, indexes = [] } = this.#kinds.find(one => one.kind === this.#wanted) ?? this.#kinds[0] ?? {};
     byId("actor-kind").value = kind ?? "";
-    if (kind !== this.#kind) {
-      this.#kind = kind;
-      this.#search.reset();
-      this.#restart();
-    }
-    this.#search.offer(indexes);
+    if (this.#search.offer(kind, indexes) || kind !== this.#kind) this.#isAnother = true;
+    this.#kind = kind;
+    if (!this.#isAnother || !views.shows("actors")) return;
+    this.#isAnother = false;
+    this.#list.restart();
   }
 
-  #restart() {
-    [this.#found, this.#next] = [[], null];
-    this.#asked += 1;
-    say(byId("match-count"), "");
-    say(byId("no-actors"), "");
-    this.#draw();
-    if (views.shows("actors")) this.#find();
+  async #readPage({ prefix }, after, count) {
+    const parameters = { prefix, after: after ?? "", limit: Math.min(count, maxPage) };
+    if (!this.#kind) return { items: [], next: null };
+    return this.#search.index ? this.#match(this.#kind, parameters) : this.#byName(this.#kind, parameters);
   }
 
-  /** Reads as many actors as are shown. Of several concurrent requests only the newest counts. */
-  #find() {
-    return this.#ask([], Math.min(Math.max(page, this.#found.length), 1000));
-  }
-
-  #more() {
-    return this.#ask(this.#found, page, { after: this.#next });
-  }
-
-  async #ask(before, limit, from = {}) {
-    const asked = ++this.#asked;
-    const parameters = { prefix: byId("actor-prefix").value, limit, ...from };
-    if (!this.#kind) return;
-    const answer = await (this.#search.submitted ? this.#match(parameters) : this.#list(parameters))
-      .catch(e => ({ trouble: e.message }));
-    if (asked !== this.#asked) return;
-    if (answer.actors) [this.#found, this.#next] = [[...before, ...answer.actors], answer.next];
-    say(byId("no-actors"), answer.trouble ?? answer.ifNone);
-    byId("no-actors").hidden = this.#found.length > 0 && !answer.trouble;
-    const count = this.#found.length.toLocaleString("en");
-    say(byId("match-count"), answer.trouble ? "" : this.#next === null ? `Found: ${count}` : `The first ${count} are shown.`);
-    this.#draw();
-  }
-
-  async #list(parameters) {
-    const [kind, { prefix }] = [this.#kind, parameters];
+  async #byName(kind, parameters) {
     const query = new URLSearchParams({ ...parameters, partial: true });
     const { actors, next, silentGroups } = await get(`kinds/${encodeURIComponent(kind)}?${query}`);
-    return {
-      actors: actors.map(({ name, group, bytes }) => ({ name, about: `${sizeOf(bytes)}, ${group}` })),
-      next,
-      trouble: silentGroups && `The list is incomplete: there is no response from ${silentGroups.join(", ")}.`,
-      ifNone: prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`,
-    };
+    const items = actors.map(({ name, group, bytes }) => ({ kind, name, about: `${sizeOf(bytes)}, ${group}` }));
+    return { items, next, trouble: troubleOf(silentGroups) };
   }
 
-  async #match(parameters) {
-    const [kind, { index, conditions, descending, skipsMember }] = [this.#kind, this.#search.submitted];
-    if (skipsMember) return { trouble: "A tuple is searched from its first member: put each “is” before the other conditions." };
-    if (this.#search.isBuilding) return { trouble: `The index ${index} is being built. The search runs when it is complete.` };
-    const query = new URLSearchParams([...conditions, ...Object.entries({ ...parameters, index, descending })]);
+  async #match(kind, parameters) {
+    const { name: index } = this.#search.index;
+    if (this.#search.isBuilding) throw new Error(`The index ${index} is being built. The search runs when it is complete.`);
+    const query = new URLSearchParams([...this.#search.parameters, ...Object.entries(parameters)]);
     const answer = await send("GET", `kinds/${encodeURIComponent(kind)}/search?${query}`);
     const { actors, next } = parseAsWritten(await answer.text());
-    return { actors: actors.map(one => ({ name: one.name, about: summaryOf(one, index) })), next, ifNone: `No ${kind} matches.` };
+    return { items: actors.map(one => ({ kind, name: one.name, about: summaryOf(one, index) })), next };
   }
 
   #draw() {
-    const kind = this.#kind;
-    byId("more-actors").hidden = this.#next === null;
-    byId("actor-list").classList.toggle("has-states", this.#search.submitted !== null);
-    showActors(byId("actor-list"), this.#found.map(({ name, about }) =>
+    const { shown, hasMore, isRead, trouble } = this.#list;
+    const count = shown.length.toLocaleString("en");
+    say(byId("no-actors"), trouble ?? this.#ifNone());
+    byId("no-actors").hidden = shown.length > 0 && !trouble;
+    say(byId("match-count"),
+      trouble ? "" : !isRead ? "Searching …" : hasMore ? `The first ${count} are shown.` : `Found: ${count}`);
+    byId("actor-list").classList.toggle("has-states", this.#search.index !== null);
+    showActors(byId("actor-list"), shown.map(({ kind, name, about }) =>
       ({ kind, name, label: name, about, isOpen: this.#panel.shows(kind, name) })));
+  }
+
+  #ifNone() {
+    const [kind, { prefix }] = [this.#kind, this.#list.filter];
+    if (!kind || !this.#list.isRead) return "";
+    if (this.#search.index) return `No ${kind} matches.`;
+    return prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`;
   }
 }

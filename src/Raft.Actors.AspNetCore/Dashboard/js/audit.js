@@ -1,30 +1,46 @@
-// The newest records of the audit trail, for administrators.
+// The audit trail, for administrators: the newest records first.
 import { get } from "./api.js";
 import { byId, make, refill, say, tableOf } from "./dom.js";
+import { PagedList } from "./paged-list.js";
 import { poll } from "./poll.js";
 import { views } from "./views.js";
 
 const pause = 3_000;
+const maxPage = 200;
 
 export function watchAudit() {
-  const table = tableOf("audit-rows", "The newest records", ["When (UTC)", "Who", "From", "What"]);
+  const table = tableOf("audit-rows", "Records, the newest first", ["When (UTC)", "Who", "From", "Outcome", "What"]);
+  const list = new PagedList({
+    name: "audit",
+    defaults: { contains: "", outcome: "" },
+    fields: { contains: byId("audit-contains"), outcome: byId("audit-outcome") },
+    more: byId("more-audit"),
+    readPage,
+    draw: () => draw(list, table.rows),
+  });
   byId("no-audit").before(table.element);
   byId("audit").hidden = false;
-  poll(() => views.shows("audit"), () => refresh(table.rows), pause);
+  poll(() => views.shows("audit"), () => list.read(), pause);
 }
 
-async function refresh(rows) {
-  try {
-    const { records } = await get("audit?limit=20");
-    refill(rows, records.map(rowOf));
-    say(byId("no-audit"), records.length > 0 ? "" : "No administrator has changed anything yet.");
-  } catch (e) {
-    say(byId("no-audit"), `This may be out of date: ${e.message}`);
-  }
+async function readPage(filter, before, count) {
+  const query = new URLSearchParams({ ...filter, before: before ?? "", limit: Math.min(count, maxPage) });
+  const { records, next } = await get(`audit?${query}`);
+  return { items: records, next };
 }
+
+function draw({ shown, trouble, filter }, rows) {
+  refill(rows, shown.map(rowOf));
+  const ifNone = filter.contains || filter.outcome ? "No record matches." : "Nothing has been recorded yet.";
+  say(byId("no-audit"), shown.length === 0 ? trouble ?? ifNone : trouble ? `This may be out of date: ${trouble}` : "");
+}
+
+const outcomeOf = ({ outcome, status, count }) =>
+  `${outcome}${status ? ` (${status})` : ""}${count > 1 ? `, ${count.toLocaleString("en")} times` : ""}`;
 
 const rowOf = record => make("tr", {},
   make("th", { scope: "row", textContent: record.at.slice(0, 19).replace("T", " ") }),
   make("td", { textContent: record.who }),
   make("td", { textContent: record.from }),
+  make("td", { className: record.outcome === "done" ? "" : "problem", textContent: outcomeOf(record) }),
   make("td", {}, make("code", { textContent: record.what })));

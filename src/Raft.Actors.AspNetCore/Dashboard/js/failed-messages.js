@@ -3,35 +3,47 @@ import { addressOf } from "./address.js";
 import { AnswerLine } from "./answer-line.js";
 import { get, operations, post } from "./api.js";
 import { confirmed } from "./confirm.js";
-import { button, byId, labelled, make, renew, say, tableOf } from "./dom.js";
+import { button, byId, labelled, make, refill, renew, say, tableOf, textField } from "./dom.js";
+import { PagedList, troubleOf } from "./paged-list.js";
 import { views } from "./views.js";
 
-const maxRows = 50;
+const maxPage = 1000;
 const maxContent = 300;
 const statuses = ["parked", "refused", "waiting", "retrying"];
 const mayChange = operations.has("POST messages/resend");
 
 export class FailedMessages {
-  #asked = 0;
   #misread = make("ul", { id: "misread", className: "problem", "aria-label": "Stored types that this build would misread" });
   #counts = make("p", { id: "failed-counts" });
   #notice = make("div", { className: "notice", hidden: true }, this.#counts, button("Show them", () => this.#reveal()));
   #title = make("h2", { id: "failed-title", textContent: "Failed messages", tabIndex: -1 });
   #none = make("p", { className: "empty", textContent: "No failed message is left." });
-  #status = make("select", { id: "failed-status", onchange: () => this.#list() },
-    new Option("any", ""), ...statuses.map(status => new Option(status)));
-  #resendAll = button("Resend all parked", () => this.#order(resendParked), { id: "resend-parked" });
+  #status = make("select", { id: "failed-status" }, new Option("any", ""), ...statuses.map(status => new Option(status)));
+  #kind = make("select", { id: "failed-kind" });
+  #name = textField({ id: "failed-name", type: "search", placeholder: "any" });
+  #more = button("More messages", null, { id: "more-failed" });
+  #resendAll = button("Resend all parked", () => this.#order(() => resendParked(this.#list.filter)), { id: "resend-parked" });
   #table = tableOf("failed-rows", "List of failed messages",
     ["Receiver", "Message", "Status", "Last error", ...(mayChange ? ["Actions"] : [])]);
   #rest = make("p", { id: "failed-rest", className: "aside" });
   #answer = new AnswerLine("failed-answer");
   #panel = make("div", { id: "failed-messages", hidden: true },
-    make("div", { className: "buttons" }, ...labelled("Status", this.#status), this.#resendAll),
+    make("div", { className: "buttons list-filter" },
+      ...labelled("Status", this.#status), ...labelled("Kind", this.#kind), ...labelled("Name", this.#name), this.#resendAll),
     this.#table.element,
     this.#rest);
+  #list = new PagedList({
+    name: "failed",
+    defaults: { status: "", kind: "", name: "" },
+    fields: { status: this.#status, kind: this.#kind, name: this.#name },
+    more: this.#more,
+    readPage,
+    draw: () => this.#draw(),
+  });
 
   constructor() {
     this.#misread.hidden = true;
+    this.#table.element.append(this.#more);
     byId("actor-trouble").append(this.#misread, this.#notice);
     byId("failed").append(this.#title, this.#panel, this.#none, this.#answer.element);
     views.addEventListener("change", () => this.#refresh());
@@ -41,6 +53,7 @@ export class FailedMessages {
   async take({ kinds, misread = [] }) {
     renew(this.#misread, misread.map(textContent => make("li", { textContent })));
     this.#misread.hidden = misread.length === 0;
+    this.#offerKinds(kinds);
     const countOf = status => kinds.reduce((sum, kind) => sum + (kind.failedMessages?.[status] ?? 0), 0);
     const counted = [...statuses, "behind"].filter(status => countOf(status) > 0);
     const counts = counted.map(status => `${countOf(status).toLocaleString("en")} ${status}`).join(", ");
@@ -55,7 +68,7 @@ export class FailedMessages {
   }
 
   async #refresh() {
-    if (!this.#panel.hidden && views.shows("failed")) await this.#list();
+    if (!this.#panel.hidden && views.shows("failed")) await this.#list.read();
   }
 
   /** The rows come first, because the page can't scroll to a panel that is still empty. */
@@ -66,19 +79,20 @@ export class FailedMessages {
     byId("failed").scrollIntoView();
   }
 
-  /** Reads what this process has: also without a leader, and without waking idle groups. Only the newest request counts. */
-  async #list() {
-    const asked = ++this.#asked;
-    const query = new URLSearchParams({ status: this.#status.value, limit: maxRows, consistency: "stale", partial: true });
-    try {
-      const { messages, next, silentGroups } = await get(`messages?${query}`);
-      if (asked !== this.#asked) return;
-      renew(this.#table.rows, messages.map(message => this.#rowOf(message)));
-      say(this.#rest, silentGroups ? `The list is incomplete: there is no response from ${silentGroups.join(", ")}.`
-        : next === null ? "" : `The first ${messages.length} are shown; raft messages lists all.`);
-    } catch (e) {
-      if (asked === this.#asked) say(this.#rest, e.message);
-    }
+  /** A kind that the address names stays a choice, or the filter would be invisible. */
+  #offerKinds(kinds) {
+    const names = new Set(["", ...kinds.map(({ kind }) => kind), this.#list.filter.kind]);
+    refill(this.#kind, [...names].map(name => new Option(name || "any", name)));
+    this.#list.showFilter();
+  }
+
+  #draw() {
+    const { filter, shown, trouble } = this.#list;
+    const receiver = Object.values(receiverOf(filter)).join(" ");
+    this.#name.disabled = filter.kind === "";
+    say(this.#resendAll, `Resend all parked${receiver && ` for ${receiver}`}`);
+    renew(this.#table.rows, shown.map(message => this.#rowOf(message)));
+    say(this.#rest, trouble ?? (shown.length === 0 ? "No failed message matches." : ""));
   }
 
   /** The attributes make a row of another message a new row, so that no button keeps the former one's action. */
@@ -101,8 +115,19 @@ export class FailedMessages {
 
   async #order(action) {
     await this.#answer.try(action);
-    await this.#list();
+    await this.#list.read();
   }
+}
+
+/** A name counts only with its kind. */
+const receiverOf = ({ kind, name }) => (!kind ? {} : name ? { kind, name } : { kind });
+
+/** Reads what this process has: also without a leader, and without waking idle groups. */
+async function readPage(filter, after, count) {
+  const wanted = { status: filter.status, ...receiverOf(filter), after: after ?? "", limit: Math.min(count, maxPage) };
+  const query = new URLSearchParams({ ...wanted, consistency: "stale", partial: true });
+  const { messages, next, silentGroups } = await get(`messages?${query}`);
+  return { items: messages, next, trouble: troubleOf(silentGroups) };
 }
 
 const historyOf = ({ attempts, failedSince, behind }) => [
@@ -126,10 +151,10 @@ async function discard(failed) {
   return `${what} is discarded.`;
 }
 
-async function resendParked() {
+async function resendParked(filter) {
   let resent = 0;
   for (let after = ""; after !== null;) {
-    const query = new URLSearchParams({ status: "parked", ...(after ? { after } : {}) });
+    const query = new URLSearchParams({ status: "parked", ...receiverOf(filter), ...(after ? { after } : {}) });
     const { count, next } = await (await post(`messages/resend?${query}`)).json();
     resent += count;
     after = next;

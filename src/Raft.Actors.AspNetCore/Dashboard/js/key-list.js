@@ -4,37 +4,35 @@ import { read } from "./api.js";
 import { countOf, shownKey, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
 import { byId, make, refill, say } from "./dom.js";
+import { PagedList } from "./paged-list.js";
 import { deletePrefix } from "./store-api.js";
 
-const page = 50;
 /** The API has no count, so the list reads its largest page, and shows a part of it. */
 const limit = 1000;
 
 export class KeyList {
   #open;
   #onRead;
-  #keys = [];
-  #shown = page;
-  #cursor = null;
-  #asked = 0;
+  #list;
   #selected = null;
-  #isRead = false;
   #answer = new AnswerLine("prefix-answer");
 
   /** Calls `open` with the chosen key, and `onRead` with the keys after each reload. */
   constructor({ firstPrefix, open, onRead }) {
-    byId("prefix").value = firstPrefix;
+    this.#list = new PagedList({
+      name: "keys",
+      defaults: { prefix: firstPrefix },
+      fields: { prefix: byId("prefix") },
+      more: byId("more-keys"),
+      readPage,
+      draw: () => this.#take(),
+    });
     byId("delete-prefix").after(this.#answer.element);
     byId("delete-prefix").onclick = () => this.#answer.try(() => this.#deleteAll());
     this.#open = open;
     this.#onRead = onRead;
     byId("filter").addEventListener("submit", event => event.preventDefault());
-    byId("prefix").addEventListener("input", () => {
-      this.#shown = page;
-      this.#answer.say("");
-      this.read();
-    });
-    byId("more-keys").addEventListener("click", () => this.#more());
+    byId("prefix").addEventListener("input", () => this.#answer.say(""));
   }
 
   select(key) {
@@ -42,41 +40,13 @@ export class KeyList {
     this.#draw();
   }
 
-  /** Reloads the keys. Of several concurrent requests only the newest counts. */
-  async read() {
-    const asked = ++this.#asked;
-    const answer = await this.#ask(null, asked);
-    if (answer === null || asked !== this.#asked) return;
-    this.#keys = answer.keys;
-    this.#cursor = answer.cursor;
-    this.#isRead = true;
-    this.#draw();
-    this.#onRead(this.#keys);
+  read() {
+    return this.#list.read();
   }
 
-  async #more() {
-    this.#shown += page;
-    if (this.#shown <= this.#keys.length || this.#cursor === null) return this.#draw();
-    const asked = ++this.#asked;
-    const answer = await this.#ask(this.#cursor, asked);
-    if (answer === null || asked !== this.#asked) return;
-    this.#keys = [...this.#keys, ...answer.keys];
-    this.#cursor = answer.cursor;
+  #take() {
     this.#draw();
-  }
-
-  async #ask(cursor, asked) {
-    try {
-      return await (await read("kv", { prefix: byId("prefix").value, limit, ...(cursor ? { cursor } : {}) })).json();
-    } catch (e) {
-      if (asked !== this.#asked) return null;
-
-      // Keep the keys that were read before, unless the prefix is refused; without any, say why there are none.
-      if (e.status === 403) [this.#keys, this.#cursor] = [[], null];
-      this.#draw();
-      this.#empty(e.message);
-      return null;
-    }
+    if (this.#list.trouble === null) this.#onRead(this.#list.items);
   }
 
   /** The list may still be that of another prefix, so the question counts the keys anew. */
@@ -93,22 +63,17 @@ export class KeyList {
     return `Deleted ${countOf(deleted)}.`;
   }
 
-  #empty(text) {
-    byId("no-keys").hidden = this.#keys.length > 0;
-    say(byId("no-keys"), text);
-  }
-
   #draw() {
-    const prefix = byId("prefix").value;
-    this.#empty(
-      !this.#isRead ? "Keys can be read once there is a leader."
+    const { filter: { prefix }, items, shown, next, isRead, trouble } = this.#list;
+    byId("no-keys").hidden = items.length > 0;
+    say(byId("no-keys"), trouble ?? (
+      !isRead ? "Keys can be read once there is a leader."
         : prefix ? `No key starts with “${prefix}”.`
-          : "There are no keys yet. Write one, and then find it in the log.");
-    byId("more-keys").hidden = this.#cursor === null && this.#shown >= this.#keys.length;
-    byId("delete-prefix").hidden = prefix === "" || this.#keys.length === 0;
-    say(byId("key-count"), this.#keys.length > 0 ? countOf(this.#keys.length, this.#cursor !== null) : "");
+          : "There are no keys yet. Write one, and then find it in the log."));
+    byId("delete-prefix").hidden = prefix === "" || items.length === 0;
+    say(byId("key-count"), items.length > 0 ? countOf(items.length, next !== null) : "");
     const focused = document.activeElement?.closest("#keys button")?.dataset.key;
-    refill(byId("keys"), this.#keys.slice(0, this.#shown).map(entry => this.#item(entry)));
+    refill(byId("keys"), shown.map(entry => this.#item(entry)));
     for (const button of byId("keys").querySelectorAll("button")) {
       button.onclick = () => this.#open(button.dataset.key);
       if (button.dataset.key === focused) button.focus({ preventScroll: true });
@@ -122,4 +87,9 @@ export class KeyList {
       make("span", { className: "aside", textContent: about }));
     return make("li", {}, button);
   }
+}
+
+async function readPage({ prefix }, after) {
+  const { keys, cursor } = await (await read("kv", { prefix, limit, ...(after ? { cursor: after } : {}) })).json();
+  return { items: keys, next: cursor };
 }

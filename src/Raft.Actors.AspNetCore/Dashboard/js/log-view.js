@@ -15,6 +15,8 @@ export class LogView {
   /** The cell that is the tab stop. */
   active = null;
   #cluster;
+  /** The index to go to as soon as the end of the log is known; null for none. */
+  #target = null;
   #grid = byId("log-grid");
   #body = make("tbody", { role: "rowgroup" });
   #table = make("table", { role: "grid", "aria-labelledby": "log-title", className: "log-table" },
@@ -32,7 +34,18 @@ export class LogView {
     moveByPointer(this, this.#grid);
     byId("log-older").onclick = () => this.move(() => this.window.moveBy(-this.window.count));
     byId("log-newer").onclick = () => this.move(() => this.window.moveBy(this.window.count));
-    byId("log-follow").onclick = () => this.move(() => this.window.showEnd(this.window.last));
+    byId("log-follow").onclick = () => {
+      views.select("log");
+      this.move(() => this.window.showEnd(this.window.last));
+    };
+    byId("log-go").onsubmit = event => {
+      event.preventDefault();
+      this.#goTo(byId("log-index").value);
+    };
+    views.onAddress("log", ([index]) => {
+      this.#target = index ?? null;
+      this.draw();
+    });
     byId("log-position").oninput = event => this.move(() => this.window.showEnd(Number(event.target.value)));
   }
 
@@ -64,13 +77,26 @@ export class LogView {
     this.#table.querySelector('[tabindex="0"]')?.focus({ preventScroll: true });
   }
 
+  /** Takes an index as the page writes it, too: 1,234. */
+  #goTo(text) {
+    const { last, count } = this.window;
+    const index = /^\s*\d+(,\d{3})*\s*$/.test(text) ? Number(text.replaceAll(",", "")) : 0;
+    this.#target = null;
+    const exists = index >= 1 && index <= last;
+    say(byId("log-answer"), exists ? "" : `The log has no index “${text}”: it goes from 1 to ${last.toLocaleString("en")}.`);
+    if (!exists) return;
+    views.select("log", String(index));
+    this.window.showEnd(index + Math.floor(count / 2));
+    this.open(this.nodeIds[0], index);
+  }
+
   #redraw() {
     if (!views.shows("log")) return;
     const { nodes, lastIndex } = this.#cluster;
     const { window } = this;
     this.#grid.hidden = lastIndex === 0;
     window.count = Math.max(1, Math.floor((this.#grid.clientWidth - nameWidth) / cellWidth));
-    window.grow(lastIndex, this.#table.contains(document.activeElement));
+    window.grow(lastIndex, this.#pages.loaded, this.#table.contains(document.activeElement));
     byId("log-empty").hidden = lastIndex > 0;
     byId("log-bar").hidden = lastIndex <= window.count;
     this.#shape(nodes.length, Math.min(window.count, lastIndex));
@@ -79,7 +105,8 @@ export class LogView {
     nodes.forEach((node, i) => this.#drawRow(node, this.#body.rows[i]));
     this.#drawBar();
     this.#panel.draw(this.#cluster);
-    for (const node of nodes) if (this.#cluster.isUp(node)) this.#pages.want(node.status, window.from, window.to);
+    this.#pages.want(nodes.filter(node => this.#cluster.isUp(node)).map(node => node.status), ...window.wanted);
+    if (this.#target !== null && lastIndex > 0) this.#goTo(this.#target);
   }
 
   /** Adds or removes rows and cells as needed. Existing ones are reused, to keep the focus. */
@@ -142,7 +169,7 @@ export class LogView {
     position.value = Math.min(to, last);
     mark(byId("log-follow"), "aria-pressed", isFollowing);
     byId("log-older").disabled = from <= 1;
-    byId("log-newer").disabled = to >= last;
+    byId("log-newer").disabled = isFollowing || to >= last;
     const [first, end, all] = [from, Math.min(to, last), last].map(n => n.toLocaleString("en"));
     say(byId("log-range"), `${first} to ${end} of ${all}`);
   }

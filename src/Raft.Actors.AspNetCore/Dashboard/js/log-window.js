@@ -6,6 +6,7 @@ export class LogWindow {
   last = 0;
   isFollowing = true;
   #end = 0;
+  #moves = true;
 
   get from() {
     return Math.max(1, this.#end - this.count + 1);
@@ -15,10 +16,19 @@ export class LogWindow {
     return this.from + this.count - 1;
   }
 
-  /** Sets the new end of the log. A window that was moved back stays where it is. */
-  grow(last, isHeld) {
+  /** The first and the last index to load: those that the window shows, or is about to. */
+  get wanted() {
+    return this.#moves ? [Math.max(1, this.last - this.count + 1), this.last] : [this.from, Math.min(this.to, this.last)];
+  }
+
+  /**
+   * Sets the new end of the log. A window that was moved back stays where it is. One that follows goes only as far as the entries
+   * are loaded: in a busy log, the newest never are.
+   */
+  grow(last, loaded, isHeld) {
     this.last = last;
-    if (this.isFollowing && !isHeld) this.#end = last;
+    this.#moves = this.isFollowing && !isHeld;
+    if (this.#moves) this.#end = this.#end === 0 ? last : Math.max(this.#end, loaded);
     this.#end = Math.min(Math.max(this.#end, Math.min(this.count, last)), last);
   }
 

@@ -21,7 +21,9 @@ class Views extends EventTarget {
       event.preventDefault();
       byId("content").focus();
     };
-    addEventListener("hashchange", () => this.#follow());
+
+    // Chrome sends no "hashchange" if the query changes too, as it does with the filter of a list.
+    addEventListener("popstate", () => this.#follow());
     document.addEventListener("visibilitychange", () => this.dispatchEvent(new Event("change")));
     this.#follow();
   }
