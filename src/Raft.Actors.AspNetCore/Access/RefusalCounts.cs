@@ -3,45 +3,48 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>
-/// Turns any number of refusals into a few records a minute: the first different ones at once, and at the end of the minute how
-/// often each came, and how many others. Thread-safe.
+/// Turns any number of refusals into a few records for each period: the first different ones at once, and at its end how often
+/// each came, and how many others. Periods grow while refusals go on, or those would soon push out all writes. Thread-safe.
 /// </summary>
 /// <param name="write">Appends a request to the trail, or else the outcome that is given with it.</param>
 /// <param name="time">The clock.</param>
-/// <param name="stopping">Ends the minute early.</param>
+/// <param name="stopping">Ends the period early.</param>
 internal sealed class RefusalCounts(Func<AuditRecord, AuditRecord?, Task> write, TimeProvider time, CancellationToken stopping)
 {
-    /// <summary>The number of different refusals in a minute that get a record of their own.</summary>
+    /// <summary>The number of different refusals in a period that get a record of their own.</summary>
     public const int MaxDifferent = 10;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Shortest = TimeSpan.FromMinutes(1), Longest = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
-    private Minute? _minute;
+    private Period? _period;
+    private (TimeSpan Length, long EndedAt)? _last;
 
     public Task AddAsync(AuditRecord refusal)
     {
         if (stopping.IsCancellationRequested) return Task.CompletedTask;
         lock (_lock)
         {
-            if (_minute is null) _ = EndAsync(_minute = new Minute());
-            if (!_minute.Add(refusal)) return Task.CompletedTask;
+            if (_period is null) _ = EndAsync(_period = new Period());
+            if (!_period.Add(refusal)) return Task.CompletedTask;
         }
 
         return write(refusal, null);
     }
 
-    private async Task EndAsync(Minute minute)
+    private async Task EndAsync(Period period)
     {
-        await Task.Delay(Period, time, stopping)
+        var length = _last is var (before, ended) && time.GetElapsedTime(ended) < Longest ? before * 2 : Shortest;
+        if (length > Longest) length = Longest;
+        await Task.Delay(length, time, stopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        lock (_lock) _minute = null;
-        foreach (var (first, count) in minute.Different.Values.Where(one => one.Count > 1))
+        lock (_lock) (_period, _last) = (null, (length, time.GetTimestamp()));
+        foreach (var (first, count) in period.Different.Values.Where(one => one.Count > 1))
             await write(first, new AuditRecord { Status = first.Status, Count = count }).ConfigureAwait(false);
-        if (minute.Others is { } others) await write(others, null).ConfigureAwait(false);
+        if (period.Others is { } others) await write(others, null).ConfigureAwait(false);
     }
 
-    private sealed class Minute
+    private sealed class Period
     {
         public Dictionary<(string, string, string, int), (AuditRecord First, long Count)> Different { get; } = [];
 

@@ -39,7 +39,7 @@ internal sealed record AuditRecordAnswer(
     [property: Description("Method, path, and the JSON body or the keys of a transaction; never a key's value.")] string What,
     [property: Description("`done`, `refused`, `failed` or `unknown`.")] string Outcome = AuditRecords.Unknown,
     [property: Description("The status of the response; null if none was recorded.")] int? Status = null,
-    [property: Description("The number of requests. Refusals within a minute are counted at its end.")] long Count = 1)
+    [property: Description("The number of requests. Repeated refusals are added later, within an hour.")] long Count = 1)
 {
     public static AuditRecordAnswer Of(AuditRecord record) => new(
         record.Index, DateTimeOffset.FromUnixTimeMilliseconds(record.At), record.Who, record.From, record.What,

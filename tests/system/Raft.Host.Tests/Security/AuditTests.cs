@@ -80,6 +80,7 @@ public sealed class AuditTests
         Assert.Equal((2 * RefusalCounts.MaxDifferent) + 2, await LastIndexAsync(node) - before);
         await SendAsync(node, token: null, "GET /api/kv/next");
         Assert.Equal("(no token): GET /api/kv/next: refused 401", (await TrailAsync(node))[^1]);
+        Assert.Equal([1, 1, 2], clock.Lengths.Select(length => length.TotalMinutes));
     }
 
     [Fact]
@@ -122,8 +123,11 @@ public sealed class AuditTests
     {
         private readonly ConcurrentQueue<Action> _due = [];
 
+        public ConcurrentQueue<TimeSpan> Lengths { get; } = [];
+
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
+            Lengths.Enqueue(dueTime);
             _due.Enqueue(() => callback(state));
             return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
