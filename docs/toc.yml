@@ -57,6 +57,8 @@
           href: actors/limits.md
     - name: Host a service
       href: hosting.md
+    - name: Debugging
+      href: debugging.md
     - name: A state machine of your own
       href: embed.md
     - name: Store and locks

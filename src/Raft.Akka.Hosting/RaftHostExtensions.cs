@@ -41,7 +41,7 @@ public static class RaftHostExtensions
     public static TBuilder UseRaft<TBuilder>(this TBuilder builder, Action<RaftBuilder>? configure = null)
         where TBuilder : IHostApplicationBuilder
     {
-        Add(builder.Services, builder.Configuration, builder.Environment, configure);
+        Add(builder.Services, builder.Configuration, builder.Environment, configure, DocumentTool.IsRunning);
         return builder;
     }
 
@@ -49,7 +49,8 @@ public static class RaftHostExtensions
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Adds more than the actors, or sets their options; null for neither.</param>
     public static IHostBuilder UseRaft(this IHostBuilder builder, Action<RaftBuilder>? configure = null) =>
-        builder.ConfigureServices((host, services) => Add(services, host.Configuration, host.HostingEnvironment, configure));
+        builder.ConfigureServices((host, services) =>
+            Add(services, host.Configuration, host.HostingEnvironment, configure, DocumentTool.IsRunning));
 
     /// <summary>
     /// Makes the application under test a sole node with an empty folder of its own, which is deleted with the host. So tests
@@ -59,8 +60,9 @@ public static class RaftHostExtensions
     public static IWebHostBuilder UseTemporaryRaftNode(this IWebHostBuilder builder) =>
         builder.ConfigureServices(services => services.TryAddSingleton<TemporaryNode>());
 
-    private static void Add(
-        IServiceCollection services, IConfiguration configuration, IHostEnvironment environment, Action<RaftBuilder>? configure)
+    internal static void Add(
+        IServiceCollection services, IConfiguration configuration, IHostEnvironment environment, Action<RaftBuilder>? configure,
+        bool isOnlyDescribed)
     {
         StartFailures.ReportBriefly();
         if (services.Any(service => service.ServiceType == typeof(ServiceSettings)))
@@ -74,11 +76,18 @@ public static class RaftHostExtensions
             throw new RaftConfigurationException("Certificates contain the name that AddAkka gets; give it as Raft:Name too.");
         if (settings.IssueTo is { } folder)
             CertificateIssue.RunAndExit(ServiceSettings.Read(configuration, root).WithLastingFolders(environment), folder);
-        ServicePreloading.Begin(settings);
+        if (!isOnlyDescribed) ServicePreloading.Begin(settings);
         var raft = new RaftBuilder(services, settings, environment.ApplicationName);
         configure?.Invoke(raft);
         raft.Complete();
         services.AddSingleton(settings).AddSingleton(provider => new BuiltSettings(provider, settings, environment));
+        if (isOnlyDescribed)
+        {
+            WebSetup.AddServicesTo(services);
+            DocumentTool.AddUnstarted(services, () => ServiceSystem.AddTo(services, settings.Name, raft));
+            return;
+        }
+
         ServiceSystem.AddTo(services, settings.Name, raft);
         WebSetup.AddTo(services, raft);
         RaftLogger.KeepFormerLevels(services);

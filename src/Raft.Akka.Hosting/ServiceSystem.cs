@@ -34,7 +34,9 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         {
             isConfigured = true;
             RaftLogger.AddTo(akka, provider);
-            return new ServiceSystem(BuiltSettings.Of(provider), isOwn: present is null).Configure(akka, raft);
+            var settings = BuiltSettings.Of(provider);
+            if (provider.GetRequiredService<IHostEnvironment>().IsDevelopment()) akka.AddSetup(DevelopmentData.In(settings.Data));
+            return new ServiceSystem(settings, isOwn: present is null).Configure(akka, raft);
         }
 
         if (present is null)

@@ -52,9 +52,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public TimeSpan Time => Command.Time;
 
     /// <summary>
-    /// The date at which the handler started, by the clock of its process; once it has awaited a command, that of its first run.
-    /// It never goes back from one command to the next, except in such a retry, or if a clock was wrong by more than an hour. A
-    /// unit test can set it.
+    /// The date at which the handler started, by the service's <see cref="TimeProvider"/> or else the clock of its process; once
+    /// it has awaited a command, that of its first run. It never goes back from one command to the next, except in such a retry,
+    /// or if a clock was wrong by more than an hour. A unit test can set it.
     /// </summary>
     public DateTimeOffset UtcNow
     {

@@ -58,7 +58,7 @@ public static class ActorClientExtensions
         where TActor : ReplicatedActor
     {
         return ActorName.ProblemOf(name) is { } problem
-            ? throw new ArgumentException(problem, nameof(name))
+            ? throw ActorName.Invalid(problem, nameof(name))
             : new ActorHandle<TActor>(actors, name);
     }
 }

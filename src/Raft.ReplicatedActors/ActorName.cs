@@ -1,3 +1,5 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.ReplicatedActors;
 
 /// <summary>What the name of an actor may be.</summary>
@@ -9,4 +11,8 @@ internal static class ActorName
     public static string? ProblemOf(string name) => name.Length is > 0 and <= MaxLength
         ? null
         : $"An actor's name has 1 to {MaxLength} characters, but this one has {name.Length}.";
+
+    /// <summary>Returns what a caller gets for a wrong name. A web application answers it with 400.</summary>
+    public static ArgumentException Invalid(string problem, string parameter) =>
+        new(problem, parameter, new InvalidNameException(problem));
 }

@@ -35,6 +35,8 @@ internal static class KnownProblems
         ChangesGoneException gone => Gone(gone),
         EventsLostException => Problem(StatusCodes.Status410Gone, "Events lost", e.Message),
         ObjectDisposedException disposed when disposed.ObjectName == typeof(RaftClient).FullName => Stopping().Problem,
+        ArgumentException { InnerException: InvalidNameException name } =>
+            Problem(StatusCodes.Status400BadRequest, "Invalid name", name.Message),
         BadHttpRequestException bad => Problem(bad.StatusCode, "Bad request", bad.Message),
         _ => null,
     };

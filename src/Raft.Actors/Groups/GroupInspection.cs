@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Monitoring;
@@ -32,6 +33,11 @@ internal sealed class GroupInspection
     internal TimeSpan LeaderWorkTimeout =>
         new SettingsReader(RaftConfig.ForGroup(_system.Settings.Config, Nodes.Group)).Duration("raft.leader-work-timeout")
         + RunningGroups.Of(_system).HandlerTime;
+
+    internal bool UsesAkkaCluster => _system.Provider is IClusterActorRefProvider;
+
+    /// <inheritdoc cref="FreshStart"/>
+    internal string? FreshStartAdvice => FreshStart.Of(_system)?.Advice;
 
     internal IReadOnlyList<LimitUse> NearlyFullLimits => Limits.NearlyFull();
 

@@ -144,13 +144,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         var newest = new StrongBox<IStateMachine>();
         IStateMachine Create() => newest.Value = stateMachine();
         var start = new Occupy(
-            settings.Attach(settings.Attached with
-            {
-                Host = Dns.GetHostName(),
-                Archiving = NodeArchiving.Of(system),
-                FormerBackups = FormerBackups.Of(system),
-                Jobs = RunningGroups.Of(system).JobsOf(settings.Group, isUsed: false),
-            }),
+            InProcess(system, settings),
             own => ActorProps.Create(() => new RaftNode(own, peers, Create, changes, random, telemetry, shared, stores)),
             new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
         vacant?.Tell(start, ActorRefs.NoSender);
@@ -163,6 +157,17 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         RunningGroups.Of(system).Add(group);
         return group;
     }
+
+    private static RaftSettings InProcess(ActorSystem system, RaftSettings settings) => settings.Attach(settings.Attached with
+    {
+        Host = Dns.GetHostName(),
+        Archiving = NodeArchiving.Of(system),
+        FormerBackups = FormerBackups.Of(system),
+        Jobs = RunningGroups.Of(system).JobsOf(settings.Group, isUsed: false),
+        Debugging = Debugging.Of(system),
+        Clock = ServiceClock.Of(system),
+        FreshStart = FreshStart.Of(system),
+    });
 
     /// <inheritdoc/>
     public NodeId? Self => Settings.NodeId;

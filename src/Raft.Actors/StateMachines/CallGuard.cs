@@ -32,6 +32,7 @@ internal sealed class CallGuard
         _watchdog = new CallWatchdog(
             scheduler,
             limits.Timeout,
+            limits.IsDebugged,
             OnStuck,
             () => log.Info("The state machine of {Node} has returned.", limits.Node));
     }
@@ -110,7 +111,7 @@ internal sealed class CallGuard
     {
         context.Entry = entry;
         _watchdog.Enter(context);
-        if (_marker is not null)
+        if (_marker is not null && !_limits.IsDebugged())
         {
             var command = CommandId.Of(entry, _seed);
             if (command == _fatal) throw new InvalidOperationException("the last processes all ended within the same command");
@@ -187,4 +188,8 @@ internal sealed class CallGuard
 /// <param name="Timeout"><c>raft.apply-timeout</c>.</param>
 /// <param name="MarkerFolder"><c>raft.apply-marker-folder</c>.</param>
 /// <param name="Skipped"><c>raft.skip-commands</c>.</param>
-internal sealed record CallLimits(NodeId Node, GroupId Group, TimeSpan Timeout, string MarkerFolder, CommandId[] Skipped);
+internal sealed record CallLimits(NodeId Node, GroupId Group, TimeSpan Timeout, string MarkerFolder, CommandId[] Skipped)
+{
+    /// <summary>Whether a debugger is attached, which may hold a call, or end the process within it.</summary>
+    public Func<bool> IsDebugged { get; init; } = static () => false;
+}

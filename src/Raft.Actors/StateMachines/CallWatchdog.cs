@@ -8,9 +8,11 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 /// <param name="scheduler">Runs the looks.</param>
 /// <param name="timeout">The time after which a call is stuck; zero for never.</param>
+/// <param name="isDebugged">Whether a debugger is attached. Each of its steps would count as a look.</param>
 /// <param name="onStuck">Called once for each stuck call.</param>
 /// <param name="onReturned">Called when that call has returned after all.</param>
-internal sealed class CallWatchdog(IActionScheduler scheduler, TimeSpan timeout, Action<object> onStuck, Action onReturned)
+internal sealed class CallWatchdog(
+    IActionScheduler scheduler, TimeSpan timeout, Func<bool> isDebugged, Action<object> onStuck, Action onReturned)
 {
     private const int LooksPerTimeout = 4;
 
@@ -57,7 +59,7 @@ internal sealed class CallWatchdog(IActionScheduler scheduler, TimeSpan timeout,
             if (_stuck is not null) onReturned();
             (_stuck, _seen, _looks) = (null, call, 0);
         }
-        else if (call is not null && _stuck is null && ++_looks == LooksPerTimeout)
+        else if (call is not null && _stuck is null && !isDebugged() && ++_looks == LooksPerTimeout)
         {
             _stuck = call;
             onStuck(call);

@@ -6,7 +6,7 @@ internal interface IStateMachineTurns
     /// <summary>A monotonic time.</summary>
     TimeSpan Now { get; }
 
-    /// <summary>The date of the actor system's scheduler, which is virtual in the simulation.</summary>
+    /// <summary>The date of the application's clock, or else of the scheduler, which is virtual in the simulation.</summary>
     DateTimeOffset UtcNow { get; }
 
     /// <summary>

@@ -30,9 +30,15 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
 
     public static void AddTo(IServiceCollection services, RaftBuilder raft)
     {
+        AddServicesTo(services);
+        services.AddSingleton<IStartupFilter>(new WebSetup(raft));
+    }
+
+    /// <summary>Adds what the application's own routes and middleware may rely on.</summary>
+    public static void AddServicesTo(IServiceCollection services)
+    {
         services.AddHealthChecks();
         services.AddSingleton(provider => TokenOf(BuiltSettings.Of(provider)));
-        services.AddSingleton<IStartupFilter>(new WebSetup(raft));
         FailedCalls.AddTo(services);
     }
 
@@ -57,6 +63,7 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
         (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, raft.ActorsNameIn(settings));
         (options.Group, options.IsKeyValueStore, options.IssueTokens) = (raft.Store, raft.Store is not null, api.IssueTokens);
         (options.RequireTokens, options.AllowChanges, options.Names) = (api.RequireTokens, api.AllowChanges, Names);
+        if (settings.Discovery is not null) options.Names = Names with { Seeds = "Raft:Discovery" };
         foreach (var host in api.Hosts) options.Hosts.Add(host);
     }
 }

@@ -63,7 +63,8 @@ public sealed class ActorGenerator : IIncrementalGenerator
             + Marks("ActorSetter", actor, method => Setters.IsSetter(method, compilation))
             + Marks("ActorRelay", actor, method => Waiting.WaitsOnlyForActors(method, compilation, cancellationToken)
                 && !Waiting.NeverWaits(method, compilation, cancellationToken))
-            + MistakesOf(actor, compilation);
+            + MistakesOf(actor, compilation)
+            + ActorOutline.AttributeOf(actor);
     }
 
     /// <summary>Returns the handlers by the names under which a host looks them up. Overloads share a name.</summary>

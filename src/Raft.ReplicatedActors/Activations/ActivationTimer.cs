@@ -22,13 +22,15 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
     private TimeSpan _backoff;
     private bool _hasTicked;
 
-    /// <summary>When the next tick comes, by the clock of the turns; null until that is known.</summary>
+    /// <summary>When the next tick comes, by <see cref="Now"/>; null until that is known.</summary>
     private TimeSpan? _due;
 
     public bool IsStopped { get; private set; }
 
     /// <summary>The handler of a timer that calls a method; null if the catalog has it.</summary>
     public MessageHandler? Handler => change.Handler;
+
+    private TimeSpan Now => scheduler.Turns.Now + scheduler.Host.Lead;
 
     /// <summary>Activates an actor that was only queried, by a single tick, so that its timers start.</summary>
     public static void Activate(CommandSequencer sequencer, HandlerScheduler scheduler, ActorKind kind, string name)
@@ -56,6 +58,13 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
         activation.Timers = null;
     }
 
+    /// <summary>The application's clock has taken a part of each pause.</summary>
+    public static void OnClockAdvanced(Activation activation)
+    {
+        if (activation.Timers is not { } timers) return;
+        foreach (var timer in timers.Values) timer.Shorten();
+    }
+
     /// <summary>Waits for the next tick.</summary>
     /// <param name="hasFailed">Whether the handler of the last one has failed.</param>
     public void Await(bool hasFailed = false)
@@ -63,8 +72,8 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
         var pause = !_hasTicked ? change.DueTime ?? change.Period
             : hasFailed && _backoff > change.Period ? _backoff
             : change.Period;
-        if (!_hasTicked && _due - scheduler.Turns.Now is { } rest && rest < pause) pause = rest > TimeSpan.Zero ? rest : default;
-        _due = scheduler.Turns.Now + pause;
+        if (!_hasTicked && _due - Now is { } rest && rest < pause) pause = rest > TimeSpan.Zero ? rest : default;
+        _due = Now + pause;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
         if (IsStopped || change.Period == TimeSpan.Zero) return;
         if (change.Period > TimeSpan.Zero || !_hasTicked) _scheduled = scheduler.Turns.Schedule(pause, Tick);
@@ -96,9 +105,16 @@ internal sealed class ActivationTimer(CommandSequencer sequencer, HandlerSchedul
         if (activation?.Timers?.GetValueOrDefault(change.Name) == this) activation.Timers.Remove(change.Name);
     }
 
+    private void Shorten()
+    {
+        if (IsStopped || _scheduled is null) return;
+        _scheduled.Dispose();
+        _scheduled = scheduler.Turns.Schedule(_due!.Value - Now, Tick);
+    }
+
     private void Tick()
     {
-        (var call, _hasTicked) = (change.Call!, true);
+        (var call, _hasTicked, _scheduled) = (change.Call!, true, null);
         var lacksSpace = sequencer.IsFull && !scheduler.Catalog.FreesSpace(call);
         if (lacksSpace || sequencer.Submit(call, command: null, timer: this) is null) Await();
     }

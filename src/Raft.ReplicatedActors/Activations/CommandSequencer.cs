@@ -32,6 +32,7 @@ internal sealed class CommandSequencer
     private readonly UnsettledJobs _unsettled = new();
     private readonly JobPicker _picker;
     private readonly Func<bool> _areSlotsRepaired;
+    private readonly IDisposable? _advances;
     private long _jobs;
     private bool _isOver;
 
@@ -55,6 +56,7 @@ internal sealed class CommandSequencer
         _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
         _reminders.Begin();
+        _advances = scheduler.Host.Clock?.WhenAdvanced(() => scheduler.Turns.Post(OnClockAdvanced));
     }
 
     public Term Term { get; }
@@ -279,6 +281,7 @@ internal sealed class CommandSequencer
     public void End()
     {
         _isOver = true;
+        _advances?.Dispose();
         _reminders.End();
         Cycles.End();
         ActorJob[] running = [.. Activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
@@ -322,6 +325,13 @@ internal sealed class CommandSequencer
     public void Wake(Activation activation)
     {
         if (!_isOver && Activations.Find(activation.Key) == activation) Pump(activation);
+    }
+
+    private void OnClockAdvanced()
+    {
+        if (_isOver) return;
+        _reminders.Begin();
+        foreach (var activation in Activations.All) ActivationTimer.OnClockAdvanced(activation);
     }
 
     private void WakeAll()
@@ -370,7 +380,7 @@ internal sealed class CommandSequencer
         job.Give(activation.Tentative, job.UsesCommandObject ? activation.Instance : null);
         if (job.UsesCommandObject) activation.Instance = null;
         activation.Running = job;
-        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
+        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime + _scheduler.Host.Lead, UtcNow(), null);
         if (job.Record?.First is { } first)
             (job.Time, job.UtcNow, job.Version) = (new(first.Time), new(first.Date, TimeSpan.Zero), first.Version);
         if (job.Handler.IsAsynchronous)

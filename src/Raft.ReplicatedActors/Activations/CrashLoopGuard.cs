@@ -65,6 +65,9 @@ internal sealed class CrashLoopGuard(
     public void OnQueued(ActorJob job)
     {
         if (!job.IsRepeated || !scheduler.Host.NotesAttempts || !job.HasHandler) return;
+
+        // A debugger ends its process at will, and its user wants to see the handler that has ended one.
+        if (scheduler.Host.Debugging.IsOn) return;
         if (job.RepeatableId != Guid.Empty) job.AttemptId = job.RepeatableId;
         else if ((job.Identity ?? job.Command?.Identity) is { } name)
             job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));

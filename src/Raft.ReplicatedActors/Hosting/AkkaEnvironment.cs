@@ -34,6 +34,10 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public NodeArchiving? Archiving => NodeArchiving.Of(system);
 
+    public Debugging Debugging => Debugging.Of(system);
+
+    public ServiceClock? Clock => ServiceClock.Of(system);
+
     public TimeSpan Uptime => system.Uptime;
 
     public DateTimeOffset UtcNow => system.Scheduler.Now;

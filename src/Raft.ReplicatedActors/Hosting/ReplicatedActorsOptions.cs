@@ -295,6 +295,9 @@ public sealed class ReplicatedActorsOptions
         Projections = Projections,
     };
 
+    /// <inheritdoc cref="ActorCatalog.HotReload"/>
+    internal HotReload? HotReload { get; set; } = HotReload.OfProcess;
+
     internal bool HasActors => _kinds.Count > 0;
 
     internal IReadOnlyList<NamedProjection> Projections => _projections;
@@ -313,6 +316,7 @@ public sealed class ReplicatedActorsOptions
         Assembly[] assemblies = [.. _kinds.Select(kind => kind.Actor.Assembly).Distinct()];
         if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
+        foreach (var type in _kinds.Select(kind => kind.Actor).Concat(types)) HotReload?.Watch(type);
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
         var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();
         if (_migrations.Find(one => !states.Contains(one.To)) is { } stray)
@@ -363,5 +367,6 @@ public sealed class ReplicatedActorsOptions
             Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
             MaxStateBytes = MaxStateBytes,
             Migrations = [.. _migrations],
+            HotReload = HotReload,
         };
 }

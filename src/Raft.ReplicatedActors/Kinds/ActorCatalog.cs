@@ -54,6 +54,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <summary>The size beyond which no state grows.</summary>
     public int MaxStateBytes { get; init; } = int.MaxValue;
 
+    /// <summary>Null unless the program's code can be edited.</summary>
+    public HotReload? HotReload { get; init; } = HotReload.OfProcess;
+
     /// <summary>Returns a command of the program, without its content.</summary>
     public ActorCommand NewCommand() => new() { Groups = Groups, Version = version };
 
@@ -133,11 +136,19 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <summary>Returns the call of a client or a handler that waits for the answer, with the shape of its message.</summary>
     public Call CallOf(ActorKind kind, string name, object message, IdempotencyKey? key)
     {
+        RequireUnedited();
+
         // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
         var call = kind.CallOf(Codec, name, message, isQualified: key is null && message.GetType().IsGenericType);
         Shapes.AddText(Shapes.AddId(call));
         if (key is null) call.ResultShape = Shapes.Results.IdFor(kind.Find(call.Type, call.FullType)!);
         return call;
+    }
+
+    /// <exception cref="ActorDefinitionException">Hot reload has changed a type that the catalog describes.</exception>
+    public void RequireUnedited()
+    {
+        if (HotReload?.Refusal is { } why) throw new ActorDefinitionException(why);
     }
 
     /// <summary>The number of the first group that has an actor.</summary>

@@ -100,14 +100,16 @@ internal sealed class CommandGate(
     /// <summary>A decision would be the key's answer for good, although the next leader may read the command.</summary>
     private bool RefusesMisread(IPendingCommand command, Call call)
     {
-        if (call.ShapeId == 0 || catalog.FindHandler(call, isCommand: true, store.Version) is not var (kind, handler)
-            || store.Shapes.History.FindMismatch(catalog.Shapes.Of(kind, handler), call.Message.Memory, call.ShapeId, call.Shape)
-                is not { } why)
-            return false;
+        if ((catalog.HotReload?.Refusal ?? MismatchOf(call)) is not { } why) return false;
         if (command.IsRepeated) command.GiveUp(why);
         else command.Refuse(why + Outcomes.KeyIsUnused);
         return true;
     }
+
+    private string? MismatchOf(Call call) =>
+        call.ShapeId != 0 && catalog.FindHandler(call, isCommand: true, store.Version) is var (kind, handler)
+            ? store.Shapes.History.FindMismatch(catalog.Shapes.Of(kind, handler), call.Message.Memory, call.ShapeId, call.Shape)
+            : null;
 
     /// <summary>A release follows the actor that it names.</summary>
     private void AcceptRelease(IPendingCommand command, Call release)

@@ -102,7 +102,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
             SharedRead = found.Handler is { IsAsynchronous: true, IsCommand: false } ? Share(pending) : SharedRead.Of(pending),
             Position = store.Events.EndOf(lane.Key),
             Version = store.Version,
-            Origin = (++_jobs, store.Time),
+            Origin = (++_jobs, store.Time + scheduler.Host.Lead),
         };
         if (!hasRoom) scheduler.Memory.OnOverdrawn(job);
         job.Give(actor is { } stored ? store.Rows.Views.Open(stored) : null, instance: null);

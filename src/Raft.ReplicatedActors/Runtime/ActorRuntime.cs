@@ -138,6 +138,8 @@ internal sealed class ActorRuntime : ISetHost
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>, () => Client.OfHandlers),
             HandlerTimeout = _actors.HandlerTimeout,
+            Debugging = _process.Debugging,
+            Clock = _process.Clock,
         };
         var machine = new ActorStateMachine(
             _actors.Catalog,

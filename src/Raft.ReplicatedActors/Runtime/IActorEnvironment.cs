@@ -18,6 +18,11 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>Null if the service has no automatic backups.</summary>
     NodeArchiving? Archiving { get; }
 
+    Debugging Debugging => Debugging.Never;
+
+    /// <summary>Null unless the application has a clock of its own. That of a simulation is its scheduler's.</summary>
+    ServiceClock? Clock => null;
+
     /// <summary>Runs the handlers of all groups.</summary>
     IHandlerRunner Runner { get; }
 

@@ -139,6 +139,7 @@ internal sealed class JsonContracts
 
     private JsonTypeInfo Find(Type type, JsonSerializerOptions options)
     {
+        HotReload.OfProcess?.Watch(type);
         var json = _plain.TypeInfoResolver?.GetTypeInfo(type, options) ?? Reflection.GetTypeInfo(type, options)!;
         if (json.Kind == JsonTypeInfoKind.Union) throw new ActorDefinitionException(UnwrittenMembers.OfUnion(type));
         if (!_runsHooks && json.Kind != JsonTypeInfoKind.None) (json.OnDeserialized, json.OnSerializing) = (null, null);

@@ -144,6 +144,7 @@ internal sealed class StateCodec : IStateCodec
             throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, value, PathOf<T>(isState)));
         }
 
+        if (isState || !IsAfterCommit) HotReload.OfProcess?.RequireUnchanged();
         if (graph.HasDateKeys && !_json.HasReferences && Doubts.HasLocalDate(written) && (isState || !IsAfterCommit)
             && ReadBack<T>(written, out var read) is null
             && MergedEntries.Find(graph, written, read, countsSkippedTimes: !IsAfterCommit) is { } merged)

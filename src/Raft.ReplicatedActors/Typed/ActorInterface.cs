@@ -90,12 +90,12 @@ internal sealed class ActorInterface
     /// <summary>All spellings of a number or a Guid must lead to one actor.</summary>
     private string NameOf(string key)
     {
-        if (ActorName.ProblemOf(key) is { } problem) throw new ArgumentException(problem, nameof(key));
+        if (ActorName.ProblemOf(key) is { } problem) throw ActorName.Invalid(problem, nameof(key));
         if (KeyType is null || KeyType == typeof(string)) return key;
         if (KeyType == typeof(Guid) && Guid.TryParse(key, out var id)) return id.ToString();
         return KeyType == typeof(long) && long.TryParse(key, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
             ? number.ToString(CultureInfo.InvariantCulture)
-            : throw new ArgumentException(
+            : throw ActorName.Invalid(
                 $"The key of {Type.Name} is {(KeyType == typeof(Guid) ? "a Guid" : "an integer")}, and '{key}' is not.",
                 nameof(key));
     }

@@ -42,7 +42,7 @@ public static class ActorReferences
         }
         catch (ArgumentException e)
         {
-            throw new ActorRefusedException(e.Message);
+            throw new ActorRefusedException((e.InnerException ?? e).Message);
         }
     }
 

@@ -318,6 +318,37 @@ public sealed class ActorGeneratorTests
         Assert.Single(Generate("", "Shop", MetadataReference.CreateFromImage(library.ToArray())).SyntaxTrees);
     }
 
+    /// <summary>Hot reload restarts a program whose assembly gets other attributes.</summary>
+    [Theory]
+    [InlineData("State.Lines.Count", "State.Lines.FindAll(one => one.Sum > line.Sum).Count", false)]
+    [InlineData("/*Cart*/", "static int _calls; int Help() => 1;", false)]
+    [InlineData("= 1;", "= 2;", false)]
+    [InlineData("/*Other*/", "public int More { get; set; }", false)]
+    [InlineData("/*Cart*/", "int _cache;", true)]
+    [InlineData("/*State*/", "public int More { get; set; }", true)]
+    [InlineData("/*Line*/", "public int More { get; set; }", true)]
+    [InlineData("int Count)", "int Count, int More = 0)", true)]
+    [InlineData("public int Sum", "public long Sum", true)]
+    [InlineData("public int Size", "[Raft.ReplicatedActors.Search.Indexed] public int Size", true)]
+    [InlineData("{ Open }", "{ Open, Paid }", true)]
+    [InlineData("{ Task<Added> Add", "{ [Transaction] Task<Added> Add", true)]
+    public void Only_an_edit_of_what_is_stored_or_sent_changes_the_attributes_of_the_assembly(string old, string edit, bool does)
+    {
+        const string Source = """
+            interface ICart : IActor { Task<Added> Add(Line line); }
+            record Added(int Count);
+            enum Phase { Open }
+            class Line { public int Sum { get; set; } = 1; /*Line*/ }
+            class Other { /*Other*/ }
+            class S { public List<Line> Lines = []; public Phase Phase; public int Size { get; set; } /*State*/ }
+            class Cart : ReplicatedActor<S>, ICart { public async Task<Added> Add(Line line) => new(State.Lines.Count); /*Cart*/ }
+            """;
+        static string AttributesOf(string source) => string.Concat(Generate(source).Assembly.GetAttributes());
+
+        Assert.Contains(old, Source, StringComparison.Ordinal);
+        Assert.Equal(does, AttributesOf(Source) != AttributesOf(Source.Replace(old, edit, StringComparison.Ordinal)));
+    }
+
     private static Compilation Generate(string source, string name = "shop", params MetadataReference[] more)
     {
         var compilation = CSharpCompilation.Create(

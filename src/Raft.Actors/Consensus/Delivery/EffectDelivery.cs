@@ -37,6 +37,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private long _bytes;
     private IReadOnlyList<Guid> _removing = [];
     private EffectWindow _window;
+    private IDisposable? _advances;
 
     /// <summary>The effects that are in progress, have failed, wait in their lane, or are about to be removed.</summary>
     private ImmutableHashSet<Guid> _taken = [];
@@ -90,9 +91,18 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private int RoomForRetries => Math.Min(Room, Math.Max(1, _settings.MaxEffectsInProgress / 2) - Retrying);
 
     /// <summary>The node may lead already. If it does not, it answers with nothing.</summary>
-    protected override void PreStart() => BeginToLead();
+    protected override void PreStart()
+    {
+        var self = Self;
+        _advances = _settings.Attached.Clock?.WhenAdvanced(() => self.Tell(EffectsEmitted.Instance, ActorRefs.NoSender));
+        BeginToLead();
+    }
 
-    protected override void PostStop() => StopLeading();
+    protected override void PostStop()
+    {
+        _advances?.Dispose();
+        StopLeading();
+    }
 
     private EffectWindow NewWindow() => new(_lanes, _retries, _settings.MaxEffectsInProgress, _settings.EffectBackoffMax);
 
@@ -272,6 +282,12 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private void CancelOverdue()
     {
+        if (_settings.Attached.Debugging.IsOn && _inProgress.Count > 0)
+        {
+            Set(Alarm.Timeout, _settings.EffectTimeout);
+            return;
+        }
+
         foreach (var attempt in _inProgress.Values.Where(attempt => attempt.Deadline <= Now).ToArray())
         {
             End(attempt.Effect.Id);

@@ -42,7 +42,9 @@ internal sealed class LeaderEffects(
             return;
         }
 
-        var get = new GetEffects(node.Sender, state.Cluster, leader.Clock.At(node.Now), take.Wanted) { LedSince = _ledSince };
+        // Replicated actors have added the lead of the application's clock to their delays. Other state machines have not.
+        var time = leader.Clock.At(node.Now) + (machine.Decides ? node.Settings.Attached.Clock?.Lead() ?? default : default);
+        var get = new GetEffects(node.Sender, state.Cluster, time, take.Wanted) { LedSince = _ledSince };
         if (state.CommitIndex < leader.FirstIndexOfTerm) node.Answer(new DueEffects([], NextIn: node.Settings.HeartbeatInterval));
         else machine.TakeEffects(get);
     }

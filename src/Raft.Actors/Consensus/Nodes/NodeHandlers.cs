@@ -61,6 +61,7 @@ internal sealed class NodeHandlers
         Queries = new QueryIntake(node, machine);
         Hibernation = new NodeHibernation(node, state, journal, send, election, Snapshots, Transfer);
         Growth = new FirstGrowth(node, state);
+        MissingVoters = new MissingVoters(node, shared.MissingVoters);
         Inspector = new NodeInspector(node, state, journal, machine, election, Snapshots, Reader, Transfer, Signed)
         {
             WhyGrowthWaits = () => Growth.WhyWaits,
@@ -117,6 +118,8 @@ internal sealed class NodeHandlers
     public OwnMembership Membership { get; }
 
     public FirstGrowth Growth { get; }
+
+    public MissingVoters MissingVoters { get; }
 
     public Bootstrapper Bootstrap { get; }
 

@@ -36,6 +36,12 @@ internal sealed partial class RaftNode
         else BeginPreElection();
     }
 
+    private void OnUndecided(VoteTally votes)
+    {
+        _handlers.MissingVoters.OnUndecided(votes);
+        OnElectionTimeout();
+    }
+
     public void WaitForLeader(string? why)
     {
         ResetElectionTimer();
@@ -92,7 +98,7 @@ internal sealed partial class RaftNode
             case AppendEntries or InstallSnapshot when ((RaftRpc)message).Term == Term:
                 BecomeFollower(leader: null, why: null).Invoke(message);
                 return true;
-            case ElectionTimeout: OnElectionTimeout(); return true;
+            case ElectionTimeout: OnUndecided(election.Votes); return true;
             default: return false;
         }
     }
@@ -136,7 +142,7 @@ internal sealed partial class RaftNode
             case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == Term:
                 BecomeFollower(rpc.From, $"{rpc.From} leads").Invoke(message);
                 return true;
-            case ElectionTimeout when candidacy.HasRequestedVotes: OnElectionTimeout(); return true;
+            case ElectionTimeout when candidacy.HasRequestedVotes: OnUndecided(candidacy.Votes); return true;
             case ElectionTimeout: ResetElectionTimer(); return true;
             default: return false;
         }

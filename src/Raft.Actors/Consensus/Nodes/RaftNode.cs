@@ -66,12 +66,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
             Telemetry = telemetry,
             Numbers = new UnusedNumbers(random),
         };
-        _journal = new DurableJournal(this, new JournalLimits(
-            settings.MaxAppendEntries,
-            settings.MaxAppendBytes,
-            settings.MaxPendingBytes,
-            StallTimeout: settings.ElectionTimeoutMax,
-            CallTimeout: settings.JournalTimeout));
+        _journal = new DurableJournal(this, NodeJournalLimits.Of(settings));
         _replay = new JournalReplay(isSigned: settings.Keys is not null);
         _state = new RaftState(_context, _journal);
         (_log, _members) = (_state.Log, _state.Members);
@@ -147,6 +142,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _state.Current = role;
         _state.Leader = leader;
         if (leader is not null) _handlers.TransferHandler.EndTransfer();
+        if (leader is not null) _handlers.MissingVoters.OnLeader();
         _handlers.Compaction.DeleteReplaced();
         _handlers.Announcer.Publish();
     }

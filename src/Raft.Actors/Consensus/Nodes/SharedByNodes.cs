@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reconfiguration;
 using Raft.Actors.Replication;
 using Raft.Actors.Snapshots;
 
@@ -22,4 +23,7 @@ internal sealed class SharedByNodes(HeapBudget heap) : IExtension
 
     /// <summary>How often those without a cluster repeat their messages.</summary>
     public BootstrapPace Bootstraps { get; } = new();
+
+    /// <summary>When those without a leader last said whom they wait for.</summary>
+    public MissingVoterReports MissingVoters { get; } = new();
 }

@@ -49,6 +49,14 @@ internal sealed record NodeAttachments
 
     public ClusterRecovery? Recovery { get; init; }
 
+    public Debugging Debugging { get; init; } = Debugging.Never;
+
+    /// <summary>Null unless the application has a clock of its own.</summary>
+    public ServiceClock? Clock { get; init; }
+
+    /// <summary>Null unless the service is being developed.</summary>
+    public FreshStart? FreshStart { get; init; }
+
     /// <summary>Called at each step of reading the journal and of a recovery, during which the node answers nobody.</summary>
     public Action? OnStartProgress { get; init; }
 }

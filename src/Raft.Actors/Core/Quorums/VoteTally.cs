@@ -40,6 +40,10 @@ internal sealed class VoteTally(IReadOnlyCollection<NodeId> voters, params IRead
         _ => Election.Undecided,
     };
 
+    /// <summary>The voters that have not answered, if the others are no majority; otherwise none.</summary>
+    public IReadOnlyList<NodeId> Missing =>
+        [.. MissingAmong(voters).Union(MissingAmong(outgoing)).OrderBy(one => one.Value, StringComparer.Ordinal)];
+
     /// <summary>Counts a vote. A voter's first answer is final.</summary>
     public void Grant(NodeId voter)
     {
@@ -53,6 +57,12 @@ internal sealed class VoteTally(IReadOnlyCollection<NodeId> voters, params IRead
     }
 
     private bool IsVoter(NodeId node) => voters.Contains(node) || outgoing.Contains(node);
+
+    private NodeId[] MissingAmong(IReadOnlyCollection<NodeId> set)
+    {
+        NodeId[] silent = [.. set.Except(_granted).Except(_denied)];
+        return silent.Length > 0 && set.Count - silent.Length < Majority.Of(set.Count) ? silent : [];
+    }
 
     private Election OutcomeAmong(IReadOnlyCollection<NodeId> set) =>
         set.Count(_granted.Contains) >= Majority.Of(set.Count) ? Election.Won

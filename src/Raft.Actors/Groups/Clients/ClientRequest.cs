@@ -123,14 +123,14 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
         Attempts++;
     }
 
-    /// <summary>
-    /// A node still works on the attempt, so the timeout begins anew. That ends before the group could forget the command's
-    /// session or key.
-    /// </summary>
+    /// <summary>Whether it may outlast its timeout. That ends before the group could forget its session or key.</summary>
+    public bool CanWait(TimeSpan now, ClientSettings settings) => now - BeganAt < settings.SessionTimeout / 2;
+
+    /// <summary>A node still works on the attempt, so the timeout begins anew.</summary>
     public void OnSlow(TimeSpan now, ClientSettings settings)
     {
         _newsDueAt = now + (settings.FailoverAfter / 2);
-        if (now - BeganAt < settings.SessionTimeout / 2) Deadline = now + settings.RequestTimeout;
+        if (CanWait(now, settings)) Deadline = now + settings.RequestTimeout;
         Session?.OnSlow(Sequence);
     }
 

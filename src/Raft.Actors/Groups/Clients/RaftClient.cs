@@ -68,6 +68,7 @@ public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
             .Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via)
             {
                 Limits = limits,
+                Debugging = Debugging.Of(system),
                 OnStopped = stopped.Cancel,
             })
             .WithDispatcher(RaftDispatchers.Nodes);

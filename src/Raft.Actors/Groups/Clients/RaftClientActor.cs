@@ -50,6 +50,8 @@ internal sealed partial class RaftClientActor(
     /// <summary>Called when the actor has stopped for good, and so no longer reads its mailbox.</summary>
     public Action? OnStopped { get; init; }
 
+    public Debugging Debugging { get; init; } = Debugging.Never;
+
     private int UnderWay => _pending.Count - _waiting - (_opening is null ? 0 : 1);
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -288,6 +290,7 @@ internal sealed partial class RaftClientActor(
         var now = Now;
         foreach (var late in _pending.Values.Where(request => request.Deadline <= now).ToArray())
         {
+            if (Debugging.IsOn && late.CanWait(now, _settings)) continue;
             late.GiveUp(late.UnheardSince > now
                 ? $"The group was still working on the request after {(long)(now - late.BeganAt).TotalMilliseconds} ms"
                 : $"No leader answered within {_settings.RequestTimeout.TotalMilliseconds} ms");

@@ -70,7 +70,7 @@ internal sealed class DurableJournal(IJournalOwner owner, JournalLimits limits)
     /// Whether a write has taken so long that the other nodes would consider the node dead without its heartbeats. A deletion
     /// does not count: it may be slow on a disk that is not, and another leader's disk would have to delete as much.
     /// </summary>
-    public bool IsStalled => IsWriting && owner.Now - _writtenAt >= limits.StallTimeout;
+    public bool IsStalled => IsWriting && owner.Now - _writtenAt >= limits.StallTimeout && !limits.IsDebugged();
 
     /// <summary>
     /// Whether so many bytes wait for a deletion to end that the node accepts no more (<c>raft.max-pending-bytes</c>). Until then
@@ -201,7 +201,7 @@ internal sealed class DurableJournal(IJournalOwner owner, JournalLimits limits)
     {
         _isWatched = false;
         if (!IsWriting && !IsDeleting && !_reader.IsReading) return;
-        if (_calls == deadline.Call && !owner.IsReadOnly)
+        if (_calls == deadline.Call && !owner.IsReadOnly && !limits.IsDebugged())
             throw new TimeoutException(
                 $"The journal has not answered for {limits.CallTimeout.TotalSeconds} s (raft.journal-timeout).");
         Watch();

@@ -73,4 +73,8 @@ internal sealed record JournalDeadline(long Call);
 /// <param name="StallTimeout">Without an answer for this long, the disk counts as stalled.</param>
 /// <param name="CallTimeout">Without an answer for this long, the journal counts as dead.</param>
 internal sealed record JournalLimits(
-    int MaxAppendEntries, int MaxAppendBytes, long MaxPendingBytes, TimeSpan StallTimeout, TimeSpan CallTimeout);
+    int MaxAppendEntries, int MaxAppendBytes, long MaxPendingBytes, TimeSpan StallTimeout, TimeSpan CallTimeout)
+{
+    /// <summary>Whether a debugger is attached, so that a late answer says nothing about the disk.</summary>
+    public Func<bool> IsDebugged { get; init; } = static () => false;
+}

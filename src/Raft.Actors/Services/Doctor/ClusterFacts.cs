@@ -32,6 +32,12 @@ internal sealed record ClusterFacts(
     /// <summary>Whether the planner chooses the members, so that an operator can't change them.</summary>
     public bool IsPlaced { get; init; }
 
+    /// <summary>Whether the process finds others through Akka.Cluster. Without that, it has no seed nodes.</summary>
+    public bool UsesAkkaCluster { get; init; } = true;
+
+    /// <summary>How a developer gives up all data, as a sentence; null in any other service.</summary>
+    public string? FreshStart { get; init; }
+
     /// <summary>The status of the leader; null if it is not certain who leads.</summary>
     public NodeStatus? Leader => ClusterView.FindLeader(Nodes, Cluster);
 

@@ -15,7 +15,7 @@ internal static class ClusterRule
         if (facts.Cluster is not { } cluster) return [];
         var answers = facts.Nodes.Where(n => n.Status is not null).ToLookup(n => n.Status!.ClusterId == cluster);
         NodeStatus[] own = [.. answers[true].Select(n => n.Status!)];
-        var findings = answers[false].Select(n => IsForeign(n.Status!, n.Node.Address, cluster, own, facts.Names))
+        var findings = answers[false].Select(n => IsForeign(n.Status!, n.Node.Address, cluster, own, facts))
             .Concat(Members(own, facts.Names)).Concat(Addresses(own, facts.Names)).ToList();
         if (findings.Count == 0)
             findings.Add(Subject.Ok($"All responding nodes belong to cluster {cluster} and name the same members."));
@@ -23,7 +23,7 @@ internal static class ClusterRule
     }
 
     private static Finding IsForeign(
-        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own, SettingNames names) =>
+        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own, ClusterFacts facts) =>
         Subject.About(node.NodeId).Problem(
             $"{node.NodeId} at {address} belongs to cluster {node.ClusterId}, but {Names(own)} "
             + $"{(own.Length > 1 ? "belong" : "belongs")} to cluster {cluster}.",
@@ -35,7 +35,8 @@ internal static class ClusterRule
                 ? "A recovery has replaced the older of the two. Its processes join the newer one by themselves once that has "
                     + "a leader."
             : $"The two clusters reject each other's requests. Find out which process listens at {address}, and correct the "
-            + $"address of {node.NodeId} in {names.Members} or {names.Seeds}: on these nodes if the process belongs to another "
+            + $"address of {node.NodeId} in {facts.Names.Members}{(facts.UsesAkkaCluster ? $" or {facts.Names.Seeds}" : "")}: "
+            + "on these nodes if the process belongs to another "
             + $"cluster, on {node.NodeId} if it was started with the wrong addresses. Keep its data: it holds writes that the "
             + "other cluster has acknowledged.");
 

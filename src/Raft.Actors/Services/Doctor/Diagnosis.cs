@@ -72,6 +72,8 @@ internal static class Diagnosis
             group.Inspection.System.Scheduler.Now)
         {
             Earlier = later is null ? [] : first,
+            UsesAkkaCluster = group.Inspection.UsesAkkaCluster,
+            FreshStart = group.Inspection.FreshStartAdvice,
             OwnLimits = group.Inspection.NearlyFullLimits,
             OwnWorkAlarms = isPlaced ? RunningGroups.Of(group.Inspection.System).AlarmsWithoutNode() : [],
             IsPlaced = isPlaced,

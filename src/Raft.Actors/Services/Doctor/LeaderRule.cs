@@ -67,13 +67,19 @@ internal static class LeaderRule
                 + "with placement, stop only those processes and run raft recover --lost.";
     }
 
+    private static string Absent(ClusterFacts facts) =>
+        Sentence.List(facts.Members.Where(m => !facts.TakesPart(m)).Select(m => m.Value).Order(StringComparer.Ordinal));
+
     private static string Advice(ClusterFacts facts, int answering) =>
         facts.Members.Count == 0
-            ? $"No node reports the members. Start the nodes, and check {facts.Names.Seeds} and {facts.Names.Members}."
+            ? "No node reports the members. Start the nodes, and check "
+                + $"{(facts.UsesAkkaCluster ? $"{facts.Names.Seeds} and " : "")}{facts.Names.Members}."
             : answering < facts.Majority
-                ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start the others, "
-                    + "or find out why they are unreachable. Writes wait until then; acknowledged writes are safe as long as no "
+                ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start "
+                    + $"{Absent(facts)}, or find out why they are unreachable. "
+                    + "Writes wait until then; acknowledged writes are safe as long as no "
                     + "member's data is deleted. If they run but have lost their data, follow docs/operate/lost-majority.md."
+                    + (facts.FreshStart is { } fresh ? $" {fresh}" : "")
                 : StuckElection.Explain(facts)
                     ?? "A majority responds, so an election is in progress. It takes one or two election timeouts. If there is "
                     + "still no leader, see the findings on connectivity, disk and configuration.";

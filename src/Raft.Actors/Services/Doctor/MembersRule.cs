@@ -27,7 +27,9 @@ internal static class MembersRule
     {
         null or { Node.Address: "", IsReachable: false } => Subject.About(member).Warning(
             $"The address of member {member} is unknown.",
-            $"It has not joined the Akka cluster since this process started. Start it, and check its {facts.Names.Seeds}."),
+            facts.UsesAkkaCluster
+                ? $"It has not joined the Akka cluster since this process started. Start it, and check its {facts.Names.Seeds}."
+                : $"The data of this node names it, and {facts.Names.Members} does not. Add it there, and start it."),
         { Down: { } down } => IsDown(down),
         { Status.AwaitsReadmission: true } => Subject.About(member).Warning(
             $"{member} lost all or part of its journal. It follows, but does not count towards a majority until it is "

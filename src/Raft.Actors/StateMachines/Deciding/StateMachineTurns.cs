@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;
@@ -8,7 +9,8 @@ namespace Raft.Actors.Deciding;
 /// <summary>Turns posted and scheduled actions into messages to a state machine's actor.</summary>
 /// <param name="self">The actor.</param>
 /// <param name="scheduler">The scheduler of its system.</param>
-internal sealed class StateMachineTurns(IActorRef self, IScheduler scheduler) : IStateMachineTurns
+/// <param name="clock">The application's clock; null if it has none.</param>
+internal sealed class StateMachineTurns(IActorRef self, IScheduler scheduler, ServiceClock? clock) : IStateMachineTurns
 {
     private readonly ConcurrentQueue<Action> _posted = new();
     private int _isAnnounced;
@@ -17,7 +19,7 @@ internal sealed class StateMachineTurns(IActorRef self, IScheduler scheduler) : 
     public TimeSpan Now => scheduler.MonotonicClock;
 
     /// <inheritdoc/>
-    public DateTimeOffset UtcNow => scheduler.Now.ToUniversalTime();
+    public DateTimeOffset UtcNow => (clock?.UtcNow ?? scheduler.Now).ToUniversalTime();
 
     /// <inheritdoc/>
     public void Post(Action action)

@@ -30,7 +30,8 @@ internal sealed class StateMachineAdapter(Capabilities machine, IActorRef replyA
 
     public void OnStarted(IActorContext context, GroupState state)
     {
-        (_context, _state, _turns) = (context, state, new StateMachineTurns(context.Self, context.System.Scheduler));
+        (_context, _state) = (context, state);
+        _turns = new StateMachineTurns(context.Self, context.System.Scheduler, settings.Attached.Clock);
         _waiting.Attach?.Invoke(_turns);
         _deciding?.Attach(state.Outbox);
     }

@@ -17,7 +17,10 @@ internal sealed class NodeIntegrity : IStateMachineAlarms
             settings.Group,
             settings.ApplyTimeout,
             settings.ApplyMarkerFolder,
-            CommandId.ParseList(settings.SkipCommands));
+            CommandId.ParseList(settings.SkipCommands))
+        {
+            IsDebugged = () => settings.Attached.Debugging.IsOn,
+        };
         Guards = new StateMachineGuards(
             new CallGuard(limits, scheduler, log),
             new ReplicaHashes(settings.ComparisonVersion),

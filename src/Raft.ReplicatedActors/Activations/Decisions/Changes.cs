@@ -110,7 +110,7 @@ internal static class Changes
             case SetReminder set:
                 ArgumentOutOfRangeException.ThrowIfLessThan(set.Delay, TimeSpan.Zero);
                 ArgumentOutOfRangeException.ThrowIfGreaterThan(set.Delay, MaxDelay);
-                var delay = (long)Math.Ceiling(set.Delay.TotalMilliseconds);
+                var delay = (long)Math.Ceiling((set.Delay + job.Host.Lead).TotalMilliseconds);
                 var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
                 change.Steps.Add(new ActorStep { Remind = remind, Shape = written.ShapeId });
                 break;

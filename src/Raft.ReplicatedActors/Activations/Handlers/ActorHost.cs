@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Clients;
@@ -94,6 +95,14 @@ internal sealed record ActorHost
     public ActorFilters Filters { get; init; } = ActorFilters.None;
 
     public TimeSpan HandlerTimeout { get; init; } = DefaultHandlerTimeout;
+
+    public Debugging Debugging { get; init; } = Debugging.Never;
+
+    /// <summary>Null unless the application has a clock of its own.</summary>
+    public ServiceClock? Clock { get; init; }
+
+    /// <summary>How far a test has advanced that clock. Handlers see that much more than the log time.</summary>
+    public TimeSpan Lead => Clock?.Lead() ?? default;
 
     /// <summary>Returns the group that has a slot, as far as the process knows.</summary>
     public int OwnerOf(int slot) => Routes?.Owners.OwnerOf(slot) ?? Slot.FirstOwnerOf(slot);

@@ -12,6 +12,7 @@ internal static class HandlerFailure
     /// <summary>Throws if this build would misread the job's message or actor, or if the handler is known to be wrong.</summary>
     public static void ThrowIfUnfit(HandlerJob job)
     {
+        job.Catalog.RequireUnedited();
         var (call, shapes) = (job.Call, job.Scheduler.Shapes);
         if (job.Handler is not OwnHandler)
         {
@@ -32,6 +33,9 @@ internal static class HandlerFailure
     public static Handled Of(HandlerJob job, Exception failure)
     {
         if (job.Transaction is { Yields: true }) return new Handled(Outcomes.Failed(Transactions.Transaction.Ended));
+
+        // Any exception may stem from an outdated cache. A message then waits for the next process, and loses no attempt.
+        if (job.Catalog.HotReload?.Refusal is { } edited) return new Handled(Outcomes.Unreadable(edited));
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });

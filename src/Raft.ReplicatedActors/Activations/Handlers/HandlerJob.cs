@@ -492,6 +492,7 @@ internal abstract class HandlerJob(
         if ((IsQuery || IsDeleting) && _found.IsChanged(this, instance.Actor))
             throw IsQuery ? ChangedByQuery() : ActorContext.ChangedAfterDeletion($"{Kind.Name}.{Signature} changes the state");
         var handled = Succeed(instance.Actor, TakeContext(), result);
+        Catalog.RequireUnedited();
         instance.IsActivated = true;
         instance.NewState = Before is null && handled.Change?.StateCase == ActorChange.StateOneofCase.None ? _found.Hash : null;
         return handled;

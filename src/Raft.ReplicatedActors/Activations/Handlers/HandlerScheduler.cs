@@ -130,8 +130,8 @@ internal sealed class HandlerScheduler(
     {
         // A backup must fail no command, so the time of a handler that it may hold up stands still. If it began anew, one backup
         // after the other would keep a handler that hangs, and fail because of it. Nor must one transaction fail the next.
-        bool IsHeldUp(HandlerJob job) =>
-            (host.Hold.IsOn && job.Calls is not null) || (!job.IsAbandoned && job.Transaction?.IsHeldUp == true);
+        bool IsHeldUp(HandlerJob job) => host.Debugging.IsOn
+            || (host.Hold.IsOn && job.Calls is not null) || (!job.IsAbandoned && job.Transaction?.IsHeldUp == true);
         foreach (var job in _running.Keys.Where(IsHeldUp).ToArray())
             _running[job] = _running[job] < _timerSetAt ? _running[job] + (turns.Now - _timerSetAt) : turns.Now;
         var started = turns.Now - host.HandlerTimeout;

@@ -16,7 +16,9 @@ internal sealed class ProjectionReceiver(NamedProjection projection, IActorEnvir
         var (started, token) = (new TaskCompletionSource<Task<T>>(), stop.Token);
         process.Runner.Resume(() => started.SetResult(RunAsync(call, token)));
         var running = started.Task.Unwrap();
-        var isInTime = await Task.WhenAny(running, process.PauseAsync(timeout, token)).ConfigureAwait(false) == running;
+        bool isInTime;
+        do isInTime = await Task.WhenAny(running, process.PauseAsync(timeout, token)).ConfigureAwait(false) == running;
+        while (!isInTime && process.Debugging.IsOn && !token.IsCancellationRequested);
         Cancel(stop);
         process.Stopping.ThrowIfCancellationRequested();
         return isInTime

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.Integrity;
 using Raft.Actors.Tests.Configuration;
 
@@ -13,7 +14,8 @@ internal sealed class TestGuards : LoggingAdapterBase, IActionScheduler
     public TestGuards(string settings = "")
         : base(SemanticLogMessageFormatter.Instance)
     {
-        Integrity = new NodeIntegrity(TestSettings.With(settings), this, this);
+        var own = TestSettings.With(settings);
+        Integrity = new NodeIntegrity(own.Attach(own.Attached with { Debugging = new Debugging(() => IsDebugged) }), this, this);
         Integrity.Guards.Calls.Stacks = _ => Task.FromResult<IReadOnlyList<string>>(["   at Machine.Apply"]);
     }
 
@@ -21,6 +23,8 @@ internal sealed class TestGuards : LoggingAdapterBase, IActionScheduler
 
     /// <summary>What was logged, as <c>level: text</c>.</summary>
     public List<string> Lines { get; } = [];
+
+    public bool IsDebugged { get; set; }
 
     public bool IsIdle => _scheduled.Count == 0;
 

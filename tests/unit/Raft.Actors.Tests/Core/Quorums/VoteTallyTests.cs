@@ -154,6 +154,14 @@ public sealed class VoteTallyTests
         Assert.Equal((expected, 5), ((object)tally.Outcome, tally.Voters));
     }
 
+    [Theory]
+    [InlineData("+..", "n2 n3")]
+    [InlineData("+-...", "n3 n4 n5")]
+    [InlineData("+-.", "")]
+    [InlineData("+--", "")]
+    public void Silent_voters_are_missing_only_if_the_others_are_no_majority(string answers, string missing) =>
+        Assert.Equal(missing, string.Join(' ', Tally(answers).Missing));
+
     private static VoteTally Tally(string answers)
     {
         var tally = new VoteTally([.. answers.Select((_, i) => Voter(i + 1))]);

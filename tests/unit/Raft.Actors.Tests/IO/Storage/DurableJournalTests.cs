@@ -244,6 +244,19 @@ public sealed class DurableJournalTests
     }
 
     [Fact]
+    public void A_write_that_a_debugger_has_held_up_says_nothing_about_the_disk()
+    {
+        var journal = new DurableJournal(_owner, new JournalLimits(100, 10_000, 100, Stall, Timeout) { IsDebugged = () => true });
+        journal.Append(Term2);
+        journal.Flush();
+        _owner.Now += Timeout;
+
+        journal.OnDeadline(Assert.Single(_owner.Deadlines));
+
+        Assert.Equal((false, 2), (journal.IsStalled, _owner.Deadlines.Count));
+    }
+
+    [Fact]
     public void A_journal_that_waits_for_room_on_the_disk_is_not_taken_for_dead()
     {
         Append(1, 1);

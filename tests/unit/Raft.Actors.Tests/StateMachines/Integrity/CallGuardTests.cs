@@ -154,6 +154,19 @@ public sealed class CallGuardTests : IDisposable
     }
 
     [Fact]
+    public void In_a_debugger_a_command_may_take_any_time_and_is_not_blamed_for_the_end_of_its_process()
+    {
+        var debugged = Start();
+        debugged.IsDebugged = true;
+
+        Apply(debugged, () => debugged.RunScheduled(20));
+        Abort(debugged);
+
+        Assert.Empty(debugged.Lines);
+        Assert.Empty(Start().Lines);
+    }
+
+    [Fact]
     public void A_command_after_the_suspect_clears_it()
     {
         Abort(Start());
