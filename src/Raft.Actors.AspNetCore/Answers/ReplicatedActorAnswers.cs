@@ -30,7 +30,7 @@ internal sealed record ReplicatedActorAnswer(
     [property: Description("The Raft group that hosts the actor.")] string Group,
     [property: Description("The log index of the group that the state reflects.")] long Index,
     [property: Description("The version of the group.")] int Version,
-    [property: Description("Whether the actor exists. A deleted one still has its commands for a while.")] bool Exists,
+    [property: Description("Whether the actor has a state. One without can still have commands.")] bool Exists,
     [property: Description("Size of the state in bytes.")] long Bytes,
     [property: Description("The state; null if it is not JSON.")] JsonElement? State,
     [property: Description("The state in base64 if it is not JSON; otherwise null.")] byte[]? StateBytes,
@@ -42,6 +42,21 @@ internal sealed record ReplicatedActorAnswer(
 {
     [Description("The number of its failed messages, and of those behind them.")]
     public int InboxMessages { get; init; }
+
+    [Description("The state with the names of enums in place of their numbers; absent if it has no enums.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? ReadableState { get; init; }
+
+    [Description("Whether its leader has answered, which alone knows what runs or is put off, and durations and errors.")]
+    public bool LeaderAnswered { get; init; }
+
+    [Description("The command that it runs, or its next one if that can't begin; absent if there is none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunningCommandAnswer? Running { get; init; }
+
+    [Description("Its messages and reminders that are put off; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PostponedAnswer>? Postponed { get; init; }
 
     public static ReplicatedActorAnswer Of(InspectedActor actor)
     {
@@ -61,6 +76,10 @@ internal sealed record ReplicatedActorAnswer(
             actor.CommandsSince.Value)
         {
             InboxMessages = actor.InboxMessages,
+            ReadableState = actor.ReadableState is { } readable ? Parse(readable) : null,
+            LeaderAnswered = actor.HasLeaderAnswered,
+            Running = actor.Running is { } running ? RunningCommandAnswer.Of(running) : null,
+            Postponed = actor.Postponed is [] ? null : [.. actor.Postponed.Select(PostponedAnswer.Of)],
         };
     }
 
@@ -96,12 +115,16 @@ internal sealed record HandledCommandAnswer(
     [property: Description("How long ago the leader accepted it, in log time.")] double AgeSeconds,
     [property: Description("The name of the command.")] string Message,
     [property: Description("`caller`, `actor` for a message of an actor, or `reminder`.")] string Sender,
-    [property: Description("`done`, `refused` or `failed`.")] string Outcome)
+    [property: Description("`done`, `refused` or `failed`.")] string Outcome,
+    [property: Description("How long its handler took; null unless the present leader has run it.")] double? DurationMs = null,
+    [property: Description("The start of its exception or refusal, if the present leader knows it.")] string? Error = null)
 {
     public static HandledCommandAnswer Of(HandledCommand command) => new(
         command.Index.Value,
         command.Age.TotalSeconds,
         command.Message,
         command.Sender.ToString().ToLowerInvariant(),
-        command.Outcome.ToString().ToLowerInvariant());
+        command.Outcome.ToString().ToLowerInvariant(),
+        command.Duration?.TotalMilliseconds,
+        command.Error);
 }

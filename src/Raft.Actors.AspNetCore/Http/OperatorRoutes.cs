@@ -50,13 +50,16 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
         var ofGroups = group.AllOf(request) is { } groups
             ? ServiceDiagnosis.RunAsync(groups.All, groups.LeftOut, cancellationToken)
             : DiagnoseAsync(group.Of(request), cancellationToken);
+        var ofRunning = inspector is null
+            ? Task.FromResult<Finding[]>([])
+            : RunningFindings.GatherAsync(inspector(), cancellationToken);
         var ofActors = inspector is null
             ? []
             : await ActorFindings
                 .GatherAsync(inspector().GetOverviewAsync, new(inspector().States.CheckIndexesAsync), cancellationToken)
                 .ConfigureAwait(false);
         var (facts, findings) = await ofGroups.ConfigureAwait(false);
-        Finding[] all = [.. findings, .. ofActors];
+        Finding[] all = [.. findings, .. ofActors, .. await ofRunning.ConfigureAwait(false)];
         return RaftJson.Answer(DoctorAnswer.Of(facts, [.. all.OrderByDescending(one => one.Severity)]));
     }
 

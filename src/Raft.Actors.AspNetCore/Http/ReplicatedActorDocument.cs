@@ -28,6 +28,37 @@ internal static class ReplicatedActorDocument
         Problems = new Dictionary<int, string> { [503] = Down },
     };
 
+    public static RouteDocument Running => new("getRunning", Tag, "Get the oldest running commands, and what holds them up")
+    {
+        Description = "The leaders of all groups of these actors report them, if they respond within a second.",
+        Answer = "The commands, one for each actor.",
+        Example = new RunningAnswer(
+            [
+                new RunningCommandAnswer(
+                    "Account", "ann", "bank-2", "Transfer", AgeSeconds: 0.4, Slow: false, "call", "a call of",
+                    [new("Account", "bob")], Behind: 2),
+            ],
+            Count: 1,
+            Warnings: [],
+            SilentGroups: []),
+        Problems = new Dictionary<int, string> { [503] = Down },
+    };
+
+    public static RouteDocument Methods => new("getMethods", Tag, "Get the rate, failures and duration of each method")
+    {
+        Description = "Covers the last five minutes, in the processes that respond within a second.",
+        Answer = "The methods that have run, the worst first.",
+        Example = new MethodsAnswer(
+            [
+                new MethodAnswer(
+                    "Account", "Transfer", PerMinute: 24.2, Done: 118, Refused: 2, Failed: 1, MedianMs: 2.3, Percentile99Ms: 9.2,
+                    "IOException: The ledger is closed.", "ann"),
+            ],
+            ["n1", "n2", "n3"],
+            SilentGroups: []),
+        Problems = new Dictionary<int, string> { [503] = Down },
+    };
+
     public static OpenApiParameter Partial => ApiDocument.Flag(
         "partial", "Whether to leave out groups that don't respond, and name them in `silentGroups`, instead of answering 503.");
 
@@ -48,7 +79,7 @@ internal static class ReplicatedActorDocument
         ProblemExamples = new Dictionary<int, ProblemExample> { [404] = NoSuchKind },
     };
 
-    public static RouteDocument Find => new("getActor", Tag, "Get an actor with its state and its last commands")
+    public static RouteDocument Find => new("getActor", Tag, "Get an actor with its state, and its running and last commands")
     {
         Description = "The commands are in the memory of the node that responds: those that it has applied since its start, "
             + "except when its group has handled many others since.",

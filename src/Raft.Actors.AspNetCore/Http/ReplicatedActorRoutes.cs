@@ -9,8 +9,8 @@ using Raft.ReplicatedActors.Inspection;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
-/// Serves <c>/api/kinds</c>: the replicated actors of a service, of all their groups. An actor's name can be any text, so it is a
-/// parameter and no part of the path.
+/// Serves <c>/api/kinds</c>, <c>/api/running</c> and <c>/api/methods</c>: the replicated actors of a service, of all their
+/// groups. An actor's name can be any text, so it is a parameter and no part of the path.
 /// </summary>
 /// <param name="inspector">Returns the inspector of the actors.</param>
 internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
@@ -24,12 +24,20 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         routes.MapGet("/kinds/{kind}/actor", FindAsync)
             .Produces<ReplicatedActorAnswer>()
             .Documented(ReplicatedActorDocument.Find);
+        routes.MapGet("/running", RunningAsync).Produces<RunningAnswer>().Documented(ReplicatedActorDocument.Running);
+        routes.MapGet("/methods", MethodsAsync).Produces<MethodsAnswer>().Documented(ReplicatedActorDocument.Methods);
         new StateRoutes(inspector).Map(routes, allowChanges);
         new FailedMessageRoutes(inspector).Map(routes, allowChanges);
     }
 
     private async Task<IResult> KindsAsync(CancellationToken cancellationToken) =>
         RaftJson.Answer(KindsAnswer.Of(await inspector().GetOverviewAsync(cancellationToken).ConfigureAwait(false)));
+
+    private async Task<IResult> RunningAsync(CancellationToken cancellationToken) =>
+        RaftJson.Answer(RunningAnswer.Of(await inspector().GetRunningAsync(cancellationToken).ConfigureAwait(false)));
+
+    private async Task<IResult> MethodsAsync(CancellationToken cancellationToken) =>
+        RaftJson.Answer(MethodsAnswer.Of(await inspector().GetMethodsAsync(cancellationToken).ConfigureAwait(false)));
 
     private async Task<IResult> ListAsync(string kind, HttpRequest request, CancellationToken cancellationToken)
     {
@@ -49,7 +57,7 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         var consistency = QueryParameters.Consistency(request);
         var actor = await OfKindAsync(inspector().FindAsync(kind, name, consistency, cancellationToken)).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, actor.Index.Value);
-        return actor is { State: null, Commands.Count: 0, InboxMessages: 0 }
+        return actor is { State: null, Commands.Count: 0, InboxMessages: 0, Running: null, Postponed: [] }
             ? throw RequestProblemException.NotFound(
                 "No such actor",
                 $"There is no {kind} '{name}'. Names are case-sensitive.")

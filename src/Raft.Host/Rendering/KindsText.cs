@@ -19,7 +19,7 @@ internal static class KindsText
         ["FAILED MESSAGES", "#RETRYING", "#WAITING", "#PARKED", "#BEHIND", "#REFUSED"];
     private static readonly string[] BusyHeadings = ["BUSIEST", "NAME", "GROUP", "#COMMANDS/MIN"];
     private static readonly string[] ActorHeadings = ["NAME", "GROUP", "#BYTES"];
-    private static readonly string[] CommandHeadings = ["#INDEX", "#AGO", "COMMAND", "FROM", "OUTCOME"];
+    private static readonly string[] CommandHeadings = ["#INDEX", "#AGO", "COMMAND", "FROM", "OUTCOME", "#TOOK", "ERROR"];
 
     /// <summary>Writes all kinds and the busiest actors.</summary>
     public static void Write(TextWriter output, KindsAnswer answer)
@@ -49,10 +49,11 @@ internal static class KindsText
     /// <summary>Writes an actor with its state.</summary>
     public static void Write(TextWriter output, ReplicatedActorAnswer actor)
     {
-        var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : actor.InboxMessages > 0 ? "no state, " : "deleted, ";
+        var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : "no state, ";
         output.WriteLine(Readable.Printable(
             $"{actor.Kind} {actor.Name}: {state}group {actor.Group} at index {actor.Index}, version {actor.Version}"));
-        if (actor.State is { } json)
+        RunningText.WriteChain(output, actor);
+        if ((actor.ReadableState ?? actor.State) is { } json)
         {
             foreach (var line in JsonSerializer.Serialize(json, Indented).Split('\n')) output.WriteLine(Readable.Printable(line));
         }
@@ -61,14 +62,7 @@ internal static class KindsText
             output.WriteLine(Convert.ToHexStringLower(bytes));
         }
 
-        foreach (var reminder in actor.Reminders)
-        {
-            var due = reminder.DueInSeconds is { } seconds ? $" in {Ago(seconds)}" : "";
-            var date = reminder.DueAt is { } at ? $", at {at:u}" : "";
-            var period = reminder.PeriodSeconds is { } every ? $", every {Ago(every)}" : "";
-            output.WriteLine(Readable.Printable($"reminder {reminder.Name}{due}{date}{period}"));
-        }
-
+        WriteReminders(output, actor.Reminders, actor.Postponed ?? []);
         if (actor.InboxMessages > 0)
             Terminal.WriteLine(output, $"messages in its inbox: {Readable.Number(actor.InboxMessages)}", Tone.Warning);
         output.WriteLine();
@@ -78,10 +72,37 @@ internal static class KindsText
             Ago(command.AgeSeconds),
             command.Message,
             command.Sender,
-            command.Outcome)));
+            command.Outcome,
+            Latency(command.DurationMs),
+            command.Error)));
         output.WriteLine(actor.CommandsSince == 0
             ? "The node has handled no commands since its start."
             : $"The node remembers the commands since index {actor.CommandsSince}.");
+    }
+
+    /// <summary>The date of a postponed reminder has passed, and says nothing any more.</summary>
+    private static void WriteReminders(TextWriter output, IEnumerable<ReminderAnswer> all, IEnumerable<PostponedAnswer> postponed)
+    {
+        foreach (var (method, reminder, until, why) in postponed)
+        {
+            var what = reminder is null ? $"a message {method}" : $"reminder {reminder}";
+            Terminal.WriteLine(output, Readable.Printable($"{what} is postponed until {until:u}. {why}"), Tone.Warning);
+        }
+
+        foreach (var reminder in all.ExceptBy(postponed.Select(one => one.Reminder), one => one.Name))
+        {
+            var due = reminder.DueInSeconds is { } seconds ? $" in {Ago(seconds)}" : "";
+            var date = reminder.DueAt is { } at ? $", at {at:u}" : "";
+            var period = reminder.PeriodSeconds is { } every ? $", every {Exactly(TimeSpan.FromSeconds(every))}" : "";
+            output.WriteLine(Readable.Printable($"reminder {reminder.Name}{due}{date}{period}"));
+        }
+    }
+
+    private static string Exactly(TimeSpan time)
+    {
+        (int Count, string Unit)[] parts =
+            [(time.Days, "d"), (time.Hours, "h"), (time.Minutes, "min"), (time.Seconds, "s"), (time.Milliseconds, "ms")];
+        return string.Join(' ', parts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.Unit}"));
     }
 
     private static void WriteTrouble(TextWriter output, KindsAnswer answer)

@@ -64,6 +64,12 @@ internal sealed class Activation
     /// <summary>The size of the messages and reminders in its large decisions, since all were last applied.</summary>
     public long SentBytes { get; set; }
 
+    /// <summary>Since when it has had jobs of which none can start; null unless that is so.</summary>
+    public TimeSpan? BlockedAt { get; set; }
+
+    /// <summary>The number of its jobs that have not started.</summary>
+    public int Queued => Waiting.Count + (Joining?.Count ?? 0);
+
     public TimeSpan IdleSince { get; set; }
 
     public bool IsIdle =>

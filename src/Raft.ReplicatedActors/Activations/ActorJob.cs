@@ -149,8 +149,8 @@ internal sealed class ActorJob(
     /// <summary>Once the job has ended: whether it was a repetition or outdated, so that nothing builds on it.</summary>
     public bool IsIgnored { get; private set; }
 
-    /// <summary>Once the job has ended: the exception of its handler, for operators; null if there was none.</summary>
-    public string? Error { get; private set; }
+    /// <summary>The name of the command, for operators.</summary>
+    public string MethodName => HasHandler ? Handler.Name : Call.Type;
 
     /// <summary>Once the job has ended: its part of the decision.</summary>
     public ActorChange Change { get; private set; } = null!;

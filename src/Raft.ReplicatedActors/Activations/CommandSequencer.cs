@@ -264,6 +264,7 @@ internal sealed class CommandSequencer
         Drain.OnLeft(job);
         if (!isApplied) Resumptions.Resume(job);
         if (isApplied) ActivationTimer.OnApplied(job);
+        if (isApplied && !job.IsIgnored && !job.IsBehind) _store.Recent.Complete(job.Key, job.Duration, job.DescribeFailure());
         if (isApplied && job.Change.Rows is not null) job.After!.Value.Rows!.Overlay!.OnApplied();
 
         // A client that is there takes its command out of the inbox at once.
@@ -359,6 +360,7 @@ internal sealed class CommandSequencer
         }
 
         if (activation.Running is null) Memory.OnPaused(activation);
+        activation.BlockedAt = activation is { Running: null, Queued: > 0 } ? activation.BlockedAt ?? _scheduler.Turns.Now : null;
         if (!activation.IsIdle) return;
         _scheduler.DropIfSpoiled(activation);
         Activations.Rest(activation);
@@ -369,7 +371,7 @@ internal sealed class CommandSequencer
         var activation = job.Activation;
         job.Give(activation.Tentative, job.UsesCommandObject ? activation.Instance : null);
         if (job.UsesCommandObject) activation.Instance = null;
-        activation.Running = job;
+        (activation.Running, activation.BlockedAt) = (job, null);
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Record?.First is { } first)
             (job.Time, job.UtcNow, job.Version) = (new(first.Time), new(first.Date, TimeSpan.Zero), first.Version);

@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -52,6 +53,11 @@ internal sealed class CrashLoopGuard(
     private readonly Dictionary<Guid, Activation> _waiting = [];
     private readonly HashSet<Guid> _logged = [];
     private IDisposable? _timer;
+
+    public Postponements Postponed { get; } = new(store, () => scheduler.Turns.UtcNow);
+
+    /// <summary>Whether a job waits to learn how an earlier leader's attempt has ended.</summary>
+    public bool AwaitsReport(ActorJob job) => _waiting.ContainsKey(job.AttemptId) && !_noting.Contains(job.AttemptId);
 
     /// <summary>Whether an earlier leader may have begun a command, although its client does not say so.</summary>
     /// <param name="call">The command.</param>
@@ -140,6 +146,8 @@ internal sealed class CrashLoopGuard(
             ? ", so that is not run again; the state is unchanged."
             : $". The message is kept, and runs again at {until:u} or as soon as another build of the actor's assembly leads.");
         if (_logged.Add(job.AttemptId)) scheduler.OnFailure(new ActorFailedException(why), job.Key);
+        if (!IsOfCaller(job))
+            Postponed.Add(job, attempt, until, "A process ended while it was handled. Another build runs it at once.");
         return Reject(job, why);
     }
 
@@ -151,10 +159,17 @@ internal sealed class CrashLoopGuard(
         var wait = Grace * (1 << doublings);
         var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - scheduler.Turns.Now;
         if (left <= TimeSpan.Zero) return Begin(job);
-        if (left > Grace && !IsOfCaller(job)) return Verdict.PutOff;
+        if (left > Grace && !IsOfCaller(job)) return PutOff(job, attempt, left);
         _waiting[job.AttemptId] = job.Activation;
         _timer ??= scheduler.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
         return Verdict.Wait;
+    }
+
+    private Verdict PutOff(ActorJob job, Attempt attempt, TimeSpan left)
+    {
+        const string Why = "A former leader has begun it, and has not said yet whether its process ended meanwhile.";
+        Postponed.Add(job, attempt, scheduler.Turns.UtcNow + left, Why);
+        return Verdict.PutOff;
     }
 
     private Verdict Begin(ActorJob job)

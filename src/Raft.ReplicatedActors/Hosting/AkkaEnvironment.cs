@@ -48,6 +48,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     private ILogger Log => field ??= ActorLog.Of(Services);
 
+    private IEnumerable<IActorRef> Reporters => replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name));
+
     public Task PauseAsync(TimeSpan time, CancellationToken cancellationToken) => Pause.ForAsync(time, cancellationToken);
 
     public Task WaitAsync(Task task) => task;
@@ -68,19 +70,21 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     public void OnLateWork(Exception late, string group) => ActorLog.LateWork(Log, late, group);
     public ICallSender CallsOfHandlers(ActorClient client) => client;
 
-    public void Publish(CallMeter calls, ActorWatches watches)
+    public void Publish(CallMeter calls, ActorWatches watches, Func<ActivityQuestion, Task<ProcessActivity>> activity)
     {
         var (own, count) = (replicas.Permanent, actors.Count);
         system.RegisterOnTermination(calls.Dispose);
         Inboxes.Start(own.Settings.NodeId.Value);
         system.RegisterOnTermination(Inboxes.Dispose);
-        system.ActorOf(Props.Create(() => new CallReporter(calls, count)), CallReporter.NameOf(actors.Name));
+        system.ActorOf(Props.Create(() => new CallReporter(calls, count, activity)), CallReporter.NameOf(actors.Name));
         own.Inspection.Limits.GaugesOf(calls.Meter, own.Self).Add(watches, () => [watches.Limit]);
     }
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
-        CallReporter.AskAsync(
-            replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name)), cancellationToken);
+        CallReporter.AskAsync(Reporters, cancellationToken);
+
+    public IEnumerable<Task<ProcessActivity?>> AskActivity(ActivityQuestion question, CancellationToken cancellationToken) =>
+        Reporters.Select(reporter => CallReporter.AskAsync(reporter, question, cancellationToken));
 
     public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings)
     {

@@ -88,7 +88,7 @@ public sealed class ReplicatedActorsOptions
 
     /// <summary>
     /// The number of newest commands per group that each process remembers for <see cref="ActorInspector"/>: who sent them, and
-    /// what the actors answered. One takes 48 bytes. Default 10,000; 0 for none.
+    /// what the actors answered. One takes 64 bytes, and their errors up to 256 KiB in all. Default 10,000; 0 for none.
     /// </summary>
     public int RecentCommands { get; set; } = 10_000;
 

@@ -26,19 +26,22 @@ public sealed class ActorInspector
     private readonly IReadOnlyList<string> _names;
     private readonly Router _router;
     private readonly KnownKinds _kinds;
+    private readonly AskActivity _ask;
     private readonly Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> _calls;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="names">The names of the first groups.</param>
     /// <param name="router">Reaches the groups.</param>
     /// <param name="calls">Returns the calls of the processes that answer.</param>
+    /// <param name="ask">Asks the processes about their handlers.</param>
     internal ActorInspector(
         ActorCatalog catalog,
         IReadOnlyList<string> names,
         Router router,
-        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls)
+        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls,
+        AskActivity ask)
     {
-        (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
+        (_catalog, _names, _router, _calls, _ask) = (catalog, names, router, calls, ask);
         _kinds = new KnownKinds(catalog, router);
     }
 
@@ -50,11 +53,13 @@ public sealed class ActorInspector
 
     private bool IsPartial { get; init; }
 
+    private ActivityInspector Activity => new(_names, _router, _ask);
+
     /// <summary>
     /// Returns an inspector whose lists of actors and failed messages don't fail when a group gives no answer within four
     /// seconds. They leave it out and name it in <c>SilentGroups</c>; check that on every page.
     /// </summary>
-    public ActorInspector WithPartialLists() => new(_catalog, _names, _router, _calls) { IsPartial = true };
+    public ActorInspector WithPartialLists() => new(_catalog, _names, _router, _calls, _ask) { IsPartial = true };
 
     /// <summary>
     /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
@@ -97,6 +102,29 @@ public sealed class ActorInspector
         };
     }
 
+    /// <summary>
+    /// Gets the oldest running commands with what holds them up, from the leaders that answer within a second. It wakes no
+    /// hibernating group.
+    /// </summary>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="RaftClientException">The process does not know its groups yet.</exception>
+    public async Task<RunningCommands> GetRunningAsync(CancellationToken cancellationToken = default)
+    {
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
+        return await Activity.GetRunningAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Gets the rate, failures and duration of each method over the last five minutes, from the processes that answer within a
+    /// second. It wakes no hibernating group.
+    /// </summary>
+    /// <inheritdoc cref="GetRunningAsync"/>
+    public async Task<MethodsOverview> GetMethodsAsync(CancellationToken cancellationToken = default)
+    {
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
+        return await Activity.GetMethodsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Lists actors of a kind by their names, as this process's nodes see them.</summary>
     /// <param name="kind">The kind: the name of the actors' class, or its <see cref="StoredNameAttribute"/>.</param>
     /// <param name="prefix">The start of the names; empty for all.</param>
@@ -136,7 +164,7 @@ public sealed class ActorInspector
         return new ActorPage([.. found.Take(limit)], next) { SilentGroups = [.. silent.Select(_names.NameOf)] };
     }
 
-    /// <summary>Finds an actor with its state and its newest commands.</summary>
+    /// <summary>Finds an actor with its state, the command that it runs, and its newest commands.</summary>
     /// <param name="kind">The kind: the name of the actor's class, or its <see cref="StoredNameAttribute"/>.</param>
     /// <param name="name">The actor's name.</param>
     /// <param name="consistency">
@@ -159,9 +187,11 @@ public sealed class ActorInspector
         var slot = _catalog.SlotOf(kind, name);
         var query = new ActorQuery { Describe = new DescribeActor { Kind = kind, Name = name } };
         var (group, answered) = await _router.LocateAsync(slot, query, consistency, cancellationToken).ConfigureAwait(false);
-        var actor = InspectedActor.Of(
-            kind, name, _names.NameOf(group), answered.AppliedIndex, ActorDescription.Parser.ParseFrom(answered.Answer.Span));
+        var description = ActorDescription.Parser.ParseFrom(answered.Answer.Span);
+        var actor = InspectedActor.Of(kind, name, _names.NameOf(group), answered.AppliedIndex, description);
         if (actor.State is null) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
-        return actor;
+        if (actor.State is { } state && _catalog.Find(kind) is { } known)
+            actor = actor with { ReadableState = EnumNames.In(state, _catalog.Shapes.StatesOf(known), description.Shape) };
+        return await Activity.CompleteAsync(actor, group, cancellationToken).ConfigureAwait(false);
     }
 }

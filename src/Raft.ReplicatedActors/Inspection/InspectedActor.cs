@@ -36,6 +36,23 @@ public sealed record InspectedActor(
     /// </summary>
     public int InboxMessages { get; init; }
 
+    /// <summary>
+    /// The state with the names of enums in place of their numbers, for people; null if it has no enums, or is not JSON.
+    /// </summary>
+    public ReadOnlyMemory<byte>? ReadableState { get; init; }
+
+    /// <summary>
+    /// Whether the leader of its group has answered within a second. Only that one knows <see cref="Running"/>,
+    /// <see cref="Postponed"/>, and the durations and errors of the commands.
+    /// </summary>
+    public bool HasLeaderAnswered { get; init; }
+
+    /// <summary>The command that it runs, or its next one if that can't begin; null if there is none.</summary>
+    public RunningCommand? Running { get; init; }
+
+    /// <summary>Its messages and reminders that are put off.</summary>
+    public IReadOnlyList<PostponedMessage> Postponed { get; init; } = [];
+
     internal static InspectedActor Of(
         string kind, string name, string group, LogIndex index, ActorDescription description) => new(
         kind,
@@ -83,6 +100,18 @@ public sealed record PendingReminder(string Name, TimeSpan? DueIn)
 public sealed record HandledCommand(
     LogIndex Index, TimeSpan Age, string Message, CommandSender Sender, CommandOutcome Outcome)
 {
+    /// <summary>How long its handler took; null unless the present leader has run it as a command of its own.</summary>
+    public TimeSpan? Duration { get; init; }
+
+    /// <summary>The start of its exception or its refusal; null if it has none, or the present leader does not know it.</summary>
+    public string? Error { get; init; }
+
+    internal HandledCommand With(CommandRun? run) => run is null ? this : this with
+    {
+        Duration = run.Duration < 0 ? null : TimeSpan.FromTicks(run.Duration),
+        Error = run.Error.Length == 0 ? null : run.Error,
+    };
+
     internal static HandledCommand Of(CommandInGroup command) => new(
         new LogIndex(command.Index),
         TimeSpan.FromMilliseconds(command.Age),

@@ -1,6 +1,7 @@
 using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Moves;
 using Raft.ReplicatedActors.Protocol;
@@ -17,6 +18,7 @@ internal sealed class LeaderTerm
     private readonly HandlerScheduler _scheduler;
     private readonly LeaderUpgrade _upgrade;
     private readonly Sweeper _sweeper;
+    private readonly TermReport _report;
     private volatile bool _isOver;
 
     public LeaderTerm(ActorStore store, HandlerScheduler scheduler, SlotGate slots, IDecidingLeader leader, int maxIdle)
@@ -30,6 +32,7 @@ internal sealed class LeaderTerm
         Resync = new LeaderResync(store, leader, Sequencer, scheduler.Turns);
         Indexes = new IndexBuilder(store, Sequencer, scheduler);
         _sweeper = new Sweeper(store, Sequencer, scheduler, Indexes);
+        _report = new TermReport(Sequencer, scheduler, store);
     }
 
     public CommandSequencer Sequencer { get; }
@@ -45,6 +48,7 @@ internal sealed class LeaderTerm
     /// <param name="awaitsFormat">Whether handlers may be half done without a record. Thread-safe.</param>
     public void Begin(Func<bool> awaitsFormat)
     {
+        _report.Begin();
         Moves.Begin();
         Gate.Begin();
         Sequencer.Resumptions.ResumeAll();
@@ -90,6 +94,7 @@ internal sealed class LeaderTerm
     public void End()
     {
         _isOver = true;
+        _report.End();
         Indexes.End();
         _sweeper.End();
         Sequencer.End();

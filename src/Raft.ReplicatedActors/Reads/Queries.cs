@@ -251,7 +251,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         protected override void End(Handled handled, ActorInstance? instance)
         {
-            (Outcome, Kept) = (handled.Outcome, instance);
+            (Outcome, Error, Kept) = (handled.Outcome, handled.Error, instance);
             Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
     }

@@ -9,6 +9,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
@@ -33,12 +34,16 @@ internal sealed class ActorRuntime : ISetHost
     private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
     private readonly Lazy<(ActorClient Client, ActorInspector Inspector)> _access;
     private readonly TaskCompletionSource _checked = new();
+    private readonly ActivityReporter _activity;
 
     /// <param name="actors">The actors.</param>
     /// <param name="process">The process.</param>
     /// <param name="groups">Their groups.</param>
-    public ActorRuntime(NamedActors actors, IActorEnvironment process, IActorGroups groups) =>
+    public ActorRuntime(NamedActors actors, IActorEnvironment process, IActorGroups groups)
+    {
         (_actors, _process, _groups, _access) = (actors, process, groups, new(Open));
+        _activity = new ActivityReporter(() => process.Now, () => process.Uptime, process.PauseAsync);
+    }
 
     /// <summary>The client of the process. The application may ask for it before the start.</summary>
     public ActorClient Client => _access.Value.Client;
@@ -123,6 +128,7 @@ internal sealed class ActorRuntime : ISetHost
             Report = report => _process.Run(() => Client.ReportAsync(number, report)),
             Log = log,
             Name = name,
+            Activity = _activity,
             OnKept = NewKeptReport(name),
             OnInboxes = counts => _process.Inboxes.OnCounted(name, counts),
             LatestFormat = _actors.LatestFormat,
@@ -180,11 +186,14 @@ internal sealed class ActorRuntime : ISetHost
     private (ActorClient, ActorInspector) Open()
     {
         var access = new ActorAccess(_actors, _process, _groups.Set.Settings, _groups.Set.NameOf, ClientOf, _groups.Routes);
-        _process.Publish(access.Meter, access.Client.Watches);
+        var node = _groups.Set.Settings.NodeId.Value;
+        _process.Publish(access.Meter, access.Client.Watches, question => _activity.ReportAsync(node, question));
 
         // Without the inquiry, the first command would begin a service of four groups again with one.
         _actors.Count.Learn = new GroupCountInquiry(_actors.Catalog, ClientOf(0), _groups.BeganWithSeveralAsync).LearnAsync;
-        return (access.Client, new ActorInspector(_actors.Catalog, access.Names, access.Router, _process.AskProcessesAsync));
+        return (
+            access.Client,
+            new ActorInspector(_actors.Catalog, access.Names, access.Router, _process.AskProcessesAsync, _process.AskActivity));
     }
 
     /// <summary>Saves each call the name of its group.</summary>

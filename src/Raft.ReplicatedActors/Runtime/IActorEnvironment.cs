@@ -46,11 +46,14 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>Returns what sends the calls of handlers through the process's client.</summary>
     ICallSender CallsOfHandlers(ActorClient client);
 
-    /// <summary>Shows the process's calls to metrics and to the other processes, until it ends.</summary>
-    void Publish(CallMeter calls, ActorWatches watches);
+    /// <summary>Shows the process's calls and handlers to metrics and to the other processes, until it ends.</summary>
+    void Publish(CallMeter calls, ActorWatches watches, Func<ActivityQuestion, Task<ProcessActivity>> activity);
 
     /// <summary>Returns what the processes that answer in time have published.</summary>
     Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="Inspection.AskActivity"/>
+    IEnumerable<Task<ProcessActivity?>> AskActivity(ActivityQuestion question, CancellationToken cancellationToken);
 
     /// <summary>Begins to mark running handlers in files, and returns the marks that earlier processes have left.</summary>
     IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings);

@@ -8,8 +8,9 @@ namespace Raft.ReplicatedActors.Storage;
 /// <param name="store">The group's state.</param>
 internal sealed class GroupReports(ActorStore store)
 {
+    public const int MaxCommands = 20;
+
     private const int MaxBusiest = 10;
-    private const int MaxCommands = 20;
 
     /// <summary>Returns the kinds of actors, and the actors with the most commands in the last minute.</summary>
     /// <param name="misread">Why this build can't use some of the data.</param>
@@ -64,6 +65,7 @@ internal sealed class GroupReports(ActorStore store)
         if (store.Actors.Find(key) is { } record)
         {
             description.State = UnsafeByteOperations.UnsafeWrap(RowPreview.Of(record, store.Rows));
+            description.Shape = record.Shape;
             description.Reminders.Add((record.Reminders ?? []).Select(reminder => Describe(reminder, date)));
         }
 

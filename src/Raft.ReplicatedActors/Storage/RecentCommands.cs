@@ -12,11 +12,18 @@ namespace Raft.ReplicatedActors.Storage;
 /// <param name="clock">A clock of this process that never goes back.</param>
 internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
 {
+    /// <summary>Beyond this, the oldest commands lose their errors.</summary>
+    public const int MaxErrorBytes = 256 << 10;
+
     private const int FirstLength = 64;
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private RecentCommand[] _commands = [];
     private long _added;
+    private long _errorBytes;
+
+    /// <summary>No command before the one with this number has an error.</summary>
+    private long _firstWithError;
     private LogIndex _since;
     private TimeSpan _appliedAt;
 
@@ -44,16 +51,34 @@ internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
         if (_added == _commands.Length && _added < max)
             Array.Resize(ref _commands, Math.Min(max, Math.Max(FirstLength, 2 * _commands.Length)));
         if (_added == 0) _since = context.Index;
+        _errorBytes -= SizeOf(_commands[_added % _commands.Length].Error);
         _commands[_added++ % _commands.Length] =
             new RecentCommand(context.Index, context.Time, key, type, SenderOf(call), outcome);
         _appliedAt = clock();
+    }
+
+    /// <summary>Adds what only the leader knows to the command that was just applied.</summary>
+    /// <param name="key">The actor's key.</param>
+    /// <param name="duration">How long its handler took; null if none has run.</param>
+    /// <param name="error">Why it has no result; null if it has one.</param>
+    public void Complete(string key, TimeSpan? duration, string? error)
+    {
+        if (_added == 0 || Newest is not { Duration: null, Error: null } || Newest.Key != key) return;
+        Newest = Newest with { Duration = duration, Error = error is null ? null : ErrorTexts.Shortened(error) };
+        _errorBytes += SizeOf(Newest.Error);
+        for (_firstWithError = Math.Max(_firstWithError, _added - Count); _errorBytes > MaxErrorBytes; _firstWithError++)
+        {
+            ref var oldest = ref _commands[_firstWithError % _commands.Length];
+            _errorBytes -= SizeOf(oldest.Error);
+            oldest = oldest with { Error = null };
+        }
     }
 
     /// <summary>Forgets all commands, because a snapshot has replaced later ones.</summary>
     public void Clear()
     {
         Array.Clear(_commands);
-        _added = 0;
+        (_added, _errorBytes, _firstWithError) = (0, 0, 0);
     }
 
     /// <summary>The commands of an actor, the newest first.</summary>
@@ -83,6 +108,8 @@ internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
 
     private ref RecentCommand At(int age) => ref _commands[(_added - 1 - age) % _commands.Length];
 
+    private static int SizeOf(string? error) => error is null ? 0 : 24 + (sizeof(char) * error.Length);
+
     private static SenderInGroup SenderOf(Call? call) =>
         call is null ? SenderInGroup.Caller
         : call.Reminder.Length > 0 ? SenderInGroup.Reminder
@@ -98,4 +125,11 @@ internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
 /// <param name="Sender">Who sent it.</param>
 /// <param name="Outcome">What the actor answered.</param>
 internal readonly record struct RecentCommand(
-    LogIndex Index, TimeSpan Time, string Key, string Type, SenderInGroup Sender, Outcome.OutcomeOneofCase Outcome);
+    LogIndex Index, TimeSpan Time, string Key, string Type, SenderInGroup Sender, Outcome.OutcomeOneofCase Outcome)
+{
+    /// <summary>How long its handler took; null unless this node has run it.</summary>
+    public TimeSpan? Duration { get; init; }
+
+    /// <summary>Why it has no result; null unless this node has decided it.</summary>
+    public string? Error { get; init; }
+}

@@ -110,7 +110,11 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     /// <summary>The simulation must know that a handler waits for a call, and not for something outside it.</summary>
     public ICallSender CallsOfHandlers(ActorClient client) => this;
 
-    public void Publish(CallMeter calls, ActorWatches watches) => _meter = calls;
+    public void Publish(CallMeter calls, ActorWatches watches, Func<ActivityQuestion, Task<ProcessActivity>> activity) =>
+        _meter = calls;
+
+    /// <summary>No simulated operator asks, and an answer would come through the thread pool.</summary>
+    public IEnumerable<Task<ProcessActivity?>> AskActivity(ActivityQuestion question, CancellationToken cancellationToken) => [];
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>
         _workload.AskProcessesAsync(this);

@@ -79,5 +79,6 @@ public sealed class PartialStatusTests
         new ReplicatedActorsOptions { Groups = 2 }.Add<Account>().ToCatalog(),
         ["a-0", "a-1"],
         router,
-        _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([]));
+        _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([]),
+        (_, _) => []);
 }

@@ -1,8 +1,11 @@
-// One replicated actor: its state, its reminders and its last commands.
-import { parseAsWritten, send } from "./api.js";
+// One replicated actor: what it runs, its state, its failed messages, its reminders and its last commands.
+import { get, parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
-import { byId, make, renew } from "./dom.js";
+import { byId, make, renew, tableOf } from "./dom.js";
+import { chainOf, silence } from "./running.js";
+import { durationOf, latencyOf } from "./time.js";
 
+const maxFailed = 20;
 const senders = { caller: "a caller", actor: "an actor", reminder: "a reminder" };
 
 export class ActorPanel {
@@ -38,7 +41,8 @@ export class ActorPanel {
     try {
       const query = new URLSearchParams({ name: asked.name, consistency: "stale" });
       const text = await (await send("GET", `kinds/${encodeURIComponent(asked.kind)}/actor?${query}`)).text();
-      parts = partsOf(JSON.parse(text), JSON.stringify(parseAsWritten(text).state, null, 2));
+      const [actor, { state, readableState = state }] = [JSON.parse(text), parseAsWritten(text)];
+      parts = partsOf(actor, JSON.stringify(readableState, null, 2), await failedOf(actor));
     } catch (e) {
       parts = [make("p", { className: "problem", textContent: e.message })];
     }
@@ -47,46 +51,73 @@ export class ActorPanel {
   }
 }
 
-function partsOf(actor, state) {
-  const { group, index, version, exists, bytes, stateBytes, reminders, commands, commandsSince, inboxMessages } = actor;
-  const size = exists ? sizeOf(bytes) : inboxMessages > 0 ? "no state" : "deleted";
+/** The actor is still worth showing if its messages can't be read. */
+async function failedOf({ kind, name, inboxMessages }) {
+  if (inboxMessages === 0) return [];
+  const query = new URLSearchParams({ kind, name, limit: maxFailed, consistency: "stale" });
+  const count = `Messages in its inbox: ${inboxMessages.toLocaleString("en")}.`;
+  try {
+    const { messages, next } = await get(`messages?${query}`);
+    const { element, rows } = tableOf("actor-failed", "Its failed messages", ["Message", "From", "Status", "Last error"]);
+    rows.append(...messages.map(({ message, sender, reminder, status, error }) => make("tr", {},
+      ...[message, reminder === null ? sender ?? "a caller" : `reminder ${reminder}`, status].map(text => cell(text)),
+      cell(error, "error"))));
+    const rest = next === null ? "" : ` The first ${messages.length} that have failed are shown.`;
+    return [heading("Failed messages"), line(`${count}${rest}`, "problem"), element];
+  } catch (e) {
+    return [heading("Failed messages"), line(`${count} ${e.message}`, "problem")];
+  }
+}
+
+function partsOf(actor, state, failed) {
+  const { group, index, version, exists, bytes, stateBytes, commands, commandsSince, leaderAnswered, running } = actor;
+  const size = exists ? sizeOf(bytes) : "no state";
   const known = commandsSince === 0
     ? "The node has handled no commands since its start."
     : `The node remembers the commands since index ${commandsSince.toLocaleString("en")}.`;
   return [
-    make("p", {
-      className: "aside",
-      textContent: `${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`,
-    }),
+    line(`${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`, "aside"),
+    ...(leaderAnswered ? [] : [line(`What it runs is unknown: ${silence}`, "problem")]),
+    ...(running ? [heading("Running now"), chainOf(running)] : []),
     ...(exists ? titled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` })) : []),
-    ...(inboxMessages > 0
-      ? [make("p", { className: "problem", textContent: `Messages in its inbox: ${inboxMessages.toLocaleString("en")}` })]
-      : []),
-    ...(reminders.length > 0 ? [make("h4", { textContent: "Reminders" })] : []),
-    ...reminders.map(({ name, dueInSeconds, dueAt, periodSeconds }) => make("p", {
-      textContent: `${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
-        + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")
-        + (periodSeconds ? `, every ${timeOf(periodSeconds)}` : ""),
-    })),
-    ...(commands.length > 0 ? titled("Last commands", tableOf(commands)) : []),
-    make("p", { className: "aside", textContent: known }),
+    ...failed,
+    ...remindersOf(actor),
+    ...(commands.length > 0 ? [heading("Last commands"), commandsOf(commands)] : []),
+    line(known, "aside"),
   ];
 }
 
-const titled = (name, child) => [
-  make("h4", { textContent: name }),
-  make("div", { className: "scroll", role: "region", "aria-label": name, tabIndex: 0 }, child),
-];
+const heading = textContent => make("h4", { textContent });
+const line = (textContent, className = "") => make("p", { className, textContent });
+const cell = (textContent, className = "") => make("td", { className, textContent });
 
-function tableOf(commands) {
-  const head = ["Command", "From", "Outcome", "Ago"].map(textContent => make("th", { scope: "col", textContent }));
-  const rows = commands.map(({ message, sender, outcome, ageSeconds, index }) =>
+const titled = (name, child) =>
+  [heading(name), make("div", { className: "scroll", role: "region", "aria-label": name, tabIndex: 0 }, child)];
+
+/** The date of a postponed reminder has passed, and says nothing any more. */
+function remindersOf({ reminders, postponed = [] }) {
+  const pending = reminders.filter(({ name }) => !postponed.some(({ reminder }) => reminder === name));
+  const lines = [
+    ...postponed.map(({ method, reminder, until, why }) =>
+      line(`${reminder ?? `A message ${method}`} is postponed until ${new Date(until).toLocaleString()}. ${why}`, "problem")),
+    ...pending.map(({ name, dueInSeconds, dueAt, periodSeconds }) =>
+      line(`${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
+        + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")
+        + (periodSeconds ? `, every ${durationOf(Math.round(periodSeconds * 1000))}` : ""))),
+  ];
+  return reminders.length > 0 ? [heading("Reminders"), ...lines] : lines;
+}
+
+function commandsOf(commands) {
+  const { element, rows } = tableOf("actor-commands", "Last commands", ["Command", "From", "Outcome", "#Took", "#Ago"]);
+  rows.append(...commands.map(({ message, sender, outcome, error, durationMs, ageSeconds, index }) =>
     make("tr", { className: outcome === "done" ? "" : "is-trouble", title: `Log index ${index}` },
-      ...[message, senders[sender] ?? sender, outcome, timeOf(ageSeconds)].map(textContent => make("td", { textContent }))));
-  return make("table", {}, make("thead", {}, make("tr", {}, ...head)), make("tbody", {}, ...rows));
+      cell(message),
+      cell(senders[sender] ?? sender),
+      error === null ? cell(outcome) : cell(`${outcome}: ${error}`, "error"),
+      cell(durationMs === null ? "–" : latencyOf(durationMs), "number"),
+      cell(timeOf(ageSeconds), "number"))));
+  return element;
 }
 
-function timeOf(seconds) {
-  if (seconds < 120) return `${Math.max(0, Math.round(seconds))} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
+const timeOf = seconds => (seconds < 1 ? "0 s" : durationOf(Math.round(seconds) * 1000));

@@ -14,8 +14,8 @@ export class Kinds {
   #onAnswer;
   #derived = new Derived();
   #table = tableOf("kinds", "Kinds of actors", [
-    "Kind", "#Actors", "#Size", "#Commands per minute", "#Command latency", "#Query latency", "#Refused", "#Failed",
-    "#Unanswered"]);
+    "Kind", "#Actors", "#Size", "#Commands per minute", "#Command latency", "#Query latency", "#Refused calls",
+    "#Failed calls", "#Unanswered", "#Failed messages"]);
 
   /** Calls `onAnswer` with each answer, which other panels need, too. */
   constructor(onAnswer) {
@@ -55,7 +55,7 @@ export class Kinds {
   }
 }
 
-function rowOf({ kind, actors, bytes, commandsPerMinute, commands, queries }) {
+function rowOf({ kind, actors, bytes, commandsPerMinute, commands, queries, failedMessages = {} }) {
   const number = text => make("td", { className: "number", textContent: text.toLocaleString("en") });
   return make("tr", {},
     make("th", { scope: "row" }, make("a", { href: addressOf("actors", kind), textContent: kind })),
@@ -66,8 +66,12 @@ function rowOf({ kind, actors, bytes, commandsPerMinute, commands, queries }) {
     number(latencyOf(queries)),
     number(commands.refused + queries.refused),
     number(commands.failed + queries.failed),
-    number(commands.unanswered + queries.unanswered));
+    number(commands.unanswered + queries.unanswered),
+    number(countsOf(failedMessages)));
 }
+
+const countsOf = failedMessages => Object.entries(failedMessages).filter(([, count]) => count > 0)
+  .map(([status, count]) => `${count.toLocaleString("en")} ${status}`).join(", ") || "0";
 
 const latencyOf = ({ medianMs, percentile99Ms }) =>
   (medianMs === null ? "–" : `${medianMs.toLocaleString("en")} / ${percentile99Ms.toLocaleString("en")} ms`);

@@ -16,11 +16,13 @@ import { Kinds } from "./kinds.js";
 import { LogView } from "./log-view.js";
 import { logIn, offerSecurePage } from "./login.js";
 import { memberActions } from "./member-actions.js";
+import { Methods } from "./methods.js";
 import { Nodes } from "./nodes.js";
 import { Placement } from "./placement.js";
+import { Running } from "./running.js";
 import { Store } from "./store.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
-import { showStory } from "./story-panel.js";
+import { showStory, withWarnings } from "./story-panel.js";
 import { Summary } from "./summary.js";
 import { offerThemes } from "./themes.js";
 import { nodeClock } from "./time.js";
@@ -45,6 +47,9 @@ const store = offers.store ? new Store(caller) : null;
 const faults = offers.faults ? new Faults(cluster, () => draw()) : null;
 const stream = new EventStream("events");
 
+/** From the running commands, which only some views keep up to date. */
+let warningsOfActors = [];
+
 function startActors() {
   const actors = new Actors();
   const failed = new FailedMessages();
@@ -53,6 +58,12 @@ function startActors() {
     actors.takeKinds(answer.kinds);
     return failed.take(answer);
   }).start();
+  new Running(warnings => {
+    warningsOfActors = warnings;
+    summary.takeWarnings(warnings);
+    draw();
+  }).start();
+  new Methods().start();
 }
 
 function startPlacement(linkTo) {
@@ -87,7 +98,8 @@ const draw = onNextFrame(() => {
 const readableIndex = () => (nodeClock.isSlow ? cluster.lastStatus(cluster.seenFrom)?.lastApplied : cluster.leader.commitIndex);
 
 function tell() {
-  showStory(byId("story"), lostSince ? storyWithout(lostSince) : storyOf(cluster));
+  const warnings = views.shows("running") ? warningsOfActors : [];
+  showStory(byId("story"), lostSince ? storyWithout(lostSince) : withWarnings(storyOf(cluster), warnings));
   const alarms = alarmsOf(cluster);
   byId("alarms").hidden = alarms.length === 0;
   refill(byId("alarms"), alarms.map(textContent => make("p", { className: "server-warning", textContent })));

@@ -1,7 +1,7 @@
 // The headline about all groups and processes. It asks nothing itself: the panels below it pass on their answers.
 import { byId } from "./dom.js";
 import { processesOf, storyOfService } from "./service-story.js";
-import { showStory } from "./story-panel.js";
+import { showStory, withWarnings } from "./story-panel.js";
 
 export class Summary {
   #groups = null;
@@ -9,6 +9,7 @@ export class Summary {
   #alarmed = [];
   #placement = null;
   #lost = null;
+  #warnings = [];
   /** Why the last request of a panel has failed, by the name of the panel. */
   #problems = new Map();
 
@@ -33,13 +34,19 @@ export class Summary {
     this.#draw();
   }
 
+  /** Takes the sentences about slow and postponed commands. */
+  takeWarnings(warnings) {
+    this.#warnings = warnings;
+    this.#draw();
+  }
+
   fail(panel, problem) {
     this.#problems.set(panel, problem);
     this.#draw();
   }
 
   #draw() {
-    showStory(byId("summary"), this.#lost ?? this.#story());
+    showStory(byId("summary"), this.#lost ?? withWarnings(this.#story(), this.#warnings));
   }
 
   #story() {

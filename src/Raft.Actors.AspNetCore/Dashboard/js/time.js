@@ -64,3 +64,9 @@ export function durationOf(milliseconds) {
   const rest = name === "s" ? 0 : Math.floor(milliseconds % size / nextSize);
   return `${Math.floor(milliseconds / size)} ${name}${rest ? ` ${rest} ${nextName}` : ""}`;
 }
+
+/** Formats the duration of a call with two significant digits, as "0.25 ms" or "1.3 s". */
+export function latencyOf(milliseconds) {
+  const rounded = number => number.toLocaleString("en", { maximumSignificantDigits: 2 });
+  return milliseconds < 1000 ? `${rounded(milliseconds)} ms` : `${rounded(milliseconds / 1000)} s`;
+}

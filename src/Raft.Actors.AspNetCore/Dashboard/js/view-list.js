@@ -21,11 +21,11 @@ export function offersFor({ role, prefixes }) {
 export function viewsOf(offers) {
   const head = offers.cluster ? ["slow-motion", "group-bar", "story"] : ["limits"];
   const overview = offers.allGroups
-    ? ["summary", "actor-trouble", "actor-kinds", "placement", "service"]
-    : [...head, "actor-trouble", "actor-kinds", "nodes", offers.store ? "store" : "log", "service", "activity"];
+    ? ["summary", "actor-trouble", "actor-kinds", "running", "placement", "service"]
+    : [...head, "actor-trouble", "actor-kinds", "running", "nodes", offers.store ? "store" : "log", "service", "activity"];
   return [
     ["overview", "Overview", offers.cluster, overview],
-    ["actors", "Actors", offers.actors, ["actor-trouble", "actors", "failed", "actor-kinds"]],
+    ["actors", "Actors", offers.actors, ["actor-trouble", "actors", "failed", "running", "methods", "actor-kinds"]],
     ["keys", "Keys", offers.store, [...head, "store", "transaction"]],
     ["locks", "Locks", offers.store, [...head, "locks", "leases"]],
     ["nodes", "Nodes", offers.allGroups, [...head, "nodes", "activity"]],

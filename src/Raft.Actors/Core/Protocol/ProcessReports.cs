@@ -1,7 +1,8 @@
 namespace Raft.Actors.Protocol;
 
 /// <summary>Asks an actor that reports on its process. The answer is <see cref="ProcessReported"/>.</summary>
-internal sealed record GetProcessReport;
+/// <param name="Question">What is wanted, in the format of the actor; empty for its usual report.</param>
+internal sealed record GetProcessReport(ReadOnlyMemory<byte> Question = default);
 
 /// <summary>The report of a process. It is not sent as bare bytes, because the transport drops those.</summary>
 /// <param name="Report">The report, in the format of the actor; empty if the process could not write one.</param>

@@ -92,7 +92,11 @@ internal static partial class RaftCodec
         Format.Of<DiagnosticsPong, DiagnosticsPongMessage>("IR", ToProto, DiagnosticsPongMessage.Parser, FromProto),
         Format.Of<LinkProbe, LinkProbeMessage>("IL", ToProto, LinkProbeMessage.Parser, FromProto),
         Format.Of<ProcessSignal, ProcessSignalMessage>("PS", ToProto, ProcessSignalMessage.Parser, FromProto),
-        Format.Of<GetProcessReport, GetProcessReportMessage>("PQ", _ => new(), GetProcessReportMessage.Parser, _ => new()),
+        Format.Of<GetProcessReport, GetProcessReportMessage>(
+            "PQ",
+            m => new() { Question = ByteString.CopyFrom(m.Question.Span) },
+            GetProcessReportMessage.Parser,
+            p => new(p.Question.Memory)),
         Format.Of<ProcessReported, ProcessReportedMessage>(
             "PR",
             m => new() { Report = ByteString.CopyFrom(m.Report.Span) },

@@ -69,7 +69,7 @@ internal sealed class KindSearch(Option prefix, Option after, Option limit)
         await run.ConfigureAwait(false);
     }
 
-    private static Option<bool> Flag(string name, string description) =>
+    public static Option<bool> Flag(string name, string description) =>
         new(name) { Description = description, Arity = ArgumentArity.Zero };
 
     private static Option<string> Bound(string name, string what) =>

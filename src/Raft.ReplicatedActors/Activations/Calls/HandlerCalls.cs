@@ -22,11 +22,19 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private RecordedCalls? _recorded;
     private MessageOrder? _order;
     private bool _hasReturned;
+    private int _queries;
+    private Call? _lastQuery;
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
 
     public ActorCatalog Catalog => job.Catalog;
+
+    /// <summary>Whether a query that holds up no actor is unanswered. <see cref="Awaiting"/> has the other calls.</summary>
+    public bool AwaitsQuery => Volatile.Read(ref _queries) > 0;
+
+    /// <summary>The newest such query; null once it is answered.</summary>
+    public Call? LastQuery => Volatile.Read(ref _lastQuery);
 
     /// <inheritdoc cref="CallAttempts.Obstacle"/>
     public string? Obstacle => _attempts?.Obstacle;
@@ -155,6 +163,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         var holdsUp = job is ActorJob && (isCommand || job.Joined is not null);
         var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
         Note(awaited, isBegun: true);
+        if (!holdsUp) NoteQuery(call, isBegun: true);
         try
         {
             if (keepsOrder && MissesCommands) await SendRecordedAheadAsync().ConfigureAwait(true);
@@ -172,6 +181,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         finally
         {
             Note(awaited, isBegun: false);
+            if (!holdsUp) NoteQuery(call, isBegun: false);
         }
     }
 
@@ -194,6 +204,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             if (isBegun) (_awaiting ??= []).Add(awaited);
             else _awaiting!.Remove(awaited);
         }
+    }
+
+    private void NoteQuery(Call query, bool isBegun)
+    {
+        Interlocked.Add(ref _queries, isBegun ? 1 : -1);
+        if (isBegun) Volatile.Write(ref _lastQuery, query);
+        else Interlocked.CompareExchange(ref _lastQuery, null, query);
     }
 
     private async Task<ReadOnlyMemory<byte>> SendOutsideAsync(

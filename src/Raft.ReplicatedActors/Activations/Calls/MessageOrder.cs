@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Raft.ReplicatedActors.Activations.Decisions;
-using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
@@ -127,7 +126,7 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
     {
         var kept = message.Effect!.Call;
         if (outcome.HasRecord || outcome.Awaited.Count > 0) PassOn(refused, outcome, kept);
-        kept.Refusal = MessageKeeper.Shortened(outcome.Refused);
+        kept.Refusal = ErrorTexts.Shortened(outcome.Refused);
         if (!job.Sequencer.Outbox.Fits(job.Key, kept)) kept.Refusal = "";
         job.Recorded!.TryMark(message, isSent: false);
     }

@@ -58,7 +58,8 @@ internal sealed class WaitCycles(CommandSequencer sequencer, TransactionLocks lo
         return waits;
     }
 
-    private static IEnumerable<string> AwaitedBy(ActorJob? job) =>
+    /// <summary>Returns the keys of the actors that must answer before a job can go on.</summary>
+    public static IEnumerable<string> AwaitedBy(ActorJob? job) =>
         (job?.Transaction?.Waiting.Where(call => call.Inner!.Value.Caller == job).Select(call => call.Key) ?? [])
             .Union(job?.Calls?.Awaiting() ?? []);
 

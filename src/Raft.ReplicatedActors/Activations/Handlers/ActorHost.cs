@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Calls;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -33,6 +34,9 @@ internal sealed record ActorHost
 
     /// <summary>The name of the group, for the log.</summary>
     public string Name { get; init; } = "";
+
+    /// <summary>Shows the handlers to operators; null if nobody can ask.</summary>
+    public ActivityReporter? Activity { get; init; }
 
     /// <summary>Learns, on the leader, of a message or reminder that has gone into an inbox, or has failed there again.</summary>
     public Action<Call, InboxMessage> OnKept { get; init; } = (_, _) => { };

@@ -164,6 +164,15 @@ internal abstract class HandlerJob(
     /// <summary>Whether an operator gives the actor a state. That meets neither filters nor the actor's activation.</summary>
     public bool IsImport => found?.Handler == OwnHandler.Importing;
 
+    /// <summary>When the turn has started the job; null if it has not. Unlike its time limit, this never moves.</summary>
+    public TimeSpan? StartedAt { get; set; }
+
+    /// <summary>How long it took until the turn learned of its end; null if it has not run.</summary>
+    public TimeSpan? Duration { get; set; }
+
+    /// <summary>Once the job has ended: the exception of its handler, for operators; null if there was none.</summary>
+    public string? Error { get; protected set; }
+
     /// <summary>Whether the runner has called <see cref="Run"/>.</summary>
     public bool HasBegun => _hasBegun;
 
@@ -337,6 +346,11 @@ internal abstract class HandlerJob(
             throw;
         }
     }
+
+    /// <summary>Once the job has ended: why it has no result, for operators; null if it has one.</summary>
+    public string? DescribeFailure() => Outcome.HasResult
+        ? null
+        : Error ?? (Outcome.Thrown is { } passed ? $"{passed.Type}: {passed.Message}" : Outcome.Refused + Outcome.Failed);
 
     public void DiscardRows() => _rows = null;
 

@@ -65,13 +65,16 @@ internal sealed class HandlerScheduler(
     /// <summary>The time of a job begins.</summary>
     public void Watch(HandlerJob job)
     {
-        _running[job] = turns.Now;
+        job.StartedAt = _running[job] = turns.Now;
         _timer ??= SetTimer();
     }
 
     /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>
     public void OnEnded(HandlerJob job)
     {
+        var now = turns.Now;
+        job.Duration = now - job.StartedAt;
+        host.Activity?.Methods.OnEnded(job, now);
         job.ReleaseElements();
         if (!job.IsAbandoned) _running.Remove(job);
     }

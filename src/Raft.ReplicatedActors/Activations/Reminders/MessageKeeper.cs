@@ -14,8 +14,6 @@ namespace Raft.ReplicatedActors.Activations.Reminders;
 /// <param name="sequencer">The leader's term.</param>
 internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer)
 {
-    private const int MaxErrorLength = 1000;
-
     /// <summary>A message that waits for a build is also tried at once by each new leader, so this can be rare.</summary>
     private static readonly RetryPolicy Waiting = new();
 
@@ -49,14 +47,10 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         var (id, error) = (job.Record!.Id, job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
         var parked = new InboxMessage { Id = id, Lane = Lanes.Apart(id), Call = ContentOf(job, id), Record = id };
         (parked.Status, parked.Failures, parked.Since) = (InboxStatus.Parked, 1, sequencer.UtcNow().ToUnixTimeMilliseconds());
-        parked.Error = Shortened($"It has ended half done, and {job.CallerKey} has gone on without it. {error}");
+        parked.Error = ErrorTexts.Shortened($"It has ended half done, and {job.CallerKey} has gone on without it. {error}");
         parked.Steps.Add(job.Record.Taken);
         return parked;
     }
-
-    public static string Shortened(string error) => error.Length <= MaxErrorLength
-        ? error
-        : error[..(char.IsHighSurrogate(error[MaxErrorLength - 1]) ? MaxErrorLength - 1 : MaxErrorLength)] + "…";
 
     /// <summary>What only served the delivery is left out: the message is received now.</summary>
     private ByteString ContentOf(ActorJob job, ByteString id)
@@ -103,7 +97,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         // The failures of a periodic reminder add up, or one with a short period would never be parked.
         var former = job.Retried ?? (job.Dated is { Period: > 0 } ? store.Inboxes.Of(job.Key).FirstOf(lane) : null);
         (kept.Failures, kept.Since) = (former?.Failures ?? 0, former is { Since: > 0 } ? former.Since : now);
-        kept.Error = Shortened(job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
+        kept.Error = ErrorTexts.Shortened(job.Error ?? job.Outcome.Refused + job.Outcome.Failed);
         if (job.Record is { Parking: not Parking.None })
         {
             (kept.Status, kept.Failures) = (InboxStatus.Parked, kept.Failures + 1);

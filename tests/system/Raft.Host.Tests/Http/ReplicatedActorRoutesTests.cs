@@ -24,7 +24,8 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         await service.Actors.Get<Account>("ann").AskAsync(new Deposit(1));
         var document = await ReadDocument.FetchAsync(_http, "/openapi/v1.json");
         var problems = new List<string>();
-        var operations = ReadDocument.Operations(document).Where(o => o.Path.Contains("/kinds", StringComparison.Ordinal))
+        var operations = ReadDocument.Operations(document)
+            .Where(o => o.Path.Split('/').Intersect(["kinds", "running", "methods"]).Any())
             .Where(o => o.Said.Tags!.All(tag => tag.Name != StateDocument.Tag));
         foreach (var operation in operations)
         {

@@ -8,6 +8,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Inspection;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -31,8 +32,10 @@ public sealed class ClusterTests
             _ = ClientOf(0).Get<Cart>("ann").AskAsync(new Work("stock"), key);
             var leader = await progress.Waiting.Task.WaitAsync(Patience);
 
+            var seen = await hosts[(leader + 1) % 3].Services.GetRequiredService<ActorInspector>().GetRunningAsync();
             await hosts[leader].StopAsync();
 
+            Assert.Equal([("Work", CommandWait.Code)], seen.Oldest.Select(one => (one.Method, one.Awaits)));
             var survivor = ClientOf((leader + 1) % 3);
             Assert.Equal($"1 {1 << 20}", await survivor.Get<Cart>("ann").AskAsync(new Work("stock"), key).WaitAsync(Patience));
             Assert.Equal(1, await survivor.Get<Cart>("stock").AskAsync(new GetCount()).WaitAsync(Patience));

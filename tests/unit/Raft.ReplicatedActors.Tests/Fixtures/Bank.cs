@@ -8,6 +8,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -75,6 +76,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Heap = heap ?? HeapBudget.Ample,
             Report = Reports.Add,
             Log = this,
+            Activity = new ActivityReporter(() => Now, () => Now, (_, stop) => Task.Delay(Timeout.Infinite, stop)),
             AreSlotsRepaired = _ => AreSlotsRepaired,
         };
         Machine = NewMachine();
@@ -82,7 +84,11 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         _meter = new CallMeter(_catalog, [.. Enumerable.Repeat(group, groups?.Length ?? 1)], "n1", () => Now);
         var client = new ActorClient(_catalog, Routers.Of(groups ?? [this], heap), _meter, _count);
         Inspector = new ActorInspector(
-            _catalog, [group], Routers.Of([this]), _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
+            _catalog,
+            [group],
+            Routers.Of([this]),
+            _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]),
+            (question, _) => [ReportAsync(question)]);
         _delivery = new ActorEffects(
             _catalog,
             client,
@@ -149,6 +155,14 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public ActorHandle<Account> this[string name] => Actors.Get<Account>(name);
 
     public Task<decimal> BalanceOfAsync(string name) => this[name].AskAsync(new GetBalance());
+
+    /// <summary>Asks the process what its handlers do.</summary>
+    public async Task<ProcessActivity?> ReportAsync(ActivityQuestion question)
+    {
+        var answer = _host.Activity!.ReportAsync("n1", question);
+        _node?.Run();
+        return await answer;
+    }
 
     /// <summary>Does what a process does when it starts.</summary>
     public Task StartAsync() => ((ActorClient)Actors).StartAsync();

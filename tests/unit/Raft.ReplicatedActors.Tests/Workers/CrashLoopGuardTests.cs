@@ -196,6 +196,41 @@ public sealed class CrashLoopGuardTests : IDisposable
         Assert.Equal(["second 20", "first 601"], await _bank.RungAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Such_a_reminder_is_shown_as_postponed_until_it_fires_or_is_replaced(bool isReplaced)
+    {
+        await _bank.TellAsync(new RingAt("first", Alarms.Start.AddSeconds(1), "first"));
+        Node.HoldsCommits = true;
+        _bank.At(1);
+        LoseNotedAttempt();
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        _bank.At(2);
+        Assert.NotEmpty((await _bank.Inspector.GetRunningAsync()).Postponed);
+        await ReportEndingAsync();
+        _bank.At(4);
+
+        var postponed = Assert.Single((await _bank.Inspector.FindAsync(nameof(Alarm), "a")).Postponed);
+        if (isReplaced) await _bank.TellAsync(new RingAt("first", Alarms.Start.AddDays(1), "later"));
+        else _bank.At(601);
+
+        Assert.Equal(("first", Alarms.Start.AddSeconds(601)), (postponed.Reminder, postponed.Until));
+        Assert.StartsWith("A process ended", postponed.Why, StringComparison.Ordinal);
+        Assert.Empty((await _bank.Inspector.GetRunningAsync()).Postponed);
+    }
+
+    [Fact]
+    public async Task A_command_that_waits_for_the_report_of_a_former_leader_says_so()
+    {
+        await BeginAsync(() => _bank.TellAsync(new Ring("ring")));
+        LoseNotedAttempt();
+        Node.FailOver();
+
+        Assert.Equal(CommandWait.Restart, Assert.Single((await _bank.Inspector.GetRunningAsync()).Oldest).Awaits);
+    }
+
     [Fact]
     public async Task A_message_within_which_three_processes_ended_is_parked_and_can_be_resent()
     {

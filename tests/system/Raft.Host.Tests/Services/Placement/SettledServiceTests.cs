@@ -2,12 +2,14 @@ using System.Buffers;
 using System.Net;
 using System.Text.Json;
 using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Catalog;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Inspection;
 using Xunit;
 
 namespace Raft.Host.Tests.Services.Placement;
@@ -38,6 +40,24 @@ public sealed class SettledServiceTests
         await Eventually.GetAsync(
             async () => JsonSerializer.Serialize((await CatalogueOfAsync(fleet[1])).Page),
             known => known == JsonSerializer.Serialize(whole));
+    }
+
+    [Fact]
+    public async Task Each_process_learns_from_all_leaders_what_runs_and_has_run_without_waking_a_group()
+    {
+        await using var fleet = new Fleet { Options = (_, raft) => raft.HibernateAfter = TimeSpan.FromSeconds(5) };
+        await fleet.StartAsync(1, 2, 3);
+        await fleet.SettlesAsync(status => status.Processes.Count == 3 && status.Groups.Count == 3);
+        await fleet.ActorsOf(2).Get<Till>("a").AskAsync(new Pass(0));
+        await HibernatesAsync(fleet);
+
+        foreach (var inspector in Enumerable.Range(1, 3).Select(n => fleet.ServicesOf(n).GetRequiredService<ActorInspector>()))
+        {
+            Assert.Empty((await inspector.GetRunningAsync()).SilentGroups);
+            Assert.Equal(1, Assert.Single((await inspector.GetMethodsAsync()).Methods).Done);
+            Assert.NotNull(Assert.Single((await inspector.FindAsync("Till", "a", ReadConsistency.Stale)).Commands).Duration);
+            Assert.True(await IsHibernatingAsync(fleet));
+        }
     }
 
     [Fact]
@@ -92,10 +112,12 @@ public sealed class SettledServiceTests
         await jammed;
     }
 
+    private static Task HibernatesAsync(Fleet fleet) => Eventually.TrueAsync(() => IsHibernatingAsync(fleet));
+
     /// <summary>The planner keeps the system group awake.</summary>
-    private static Task HibernatesAsync(Fleet fleet) => Eventually.TrueAsync(async () =>
+    private static async Task<bool> IsHibernatingAsync(Fleet fleet) =>
         (await Task.WhenAll(fleet[1].All.Skip(1).Select(served => served.Require().GetClusterAsync(Patience))))
-        .All(nodes => nodes.Count == 3 && nodes.All(node => node.Status?.IsHibernating == true)));
+        .All(nodes => nodes.Count == 3 && nodes.All(node => node.Status?.IsHibernating == true));
 
     private static async Task<(LogIndex Index, CatalogPage Page)> CatalogueOfAsync(RaftGroups groups)
     {
