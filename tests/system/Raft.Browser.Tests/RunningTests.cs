@@ -17,9 +17,9 @@ public sealed class RunningTests(Dashboard dashboard, CheckoutService service) :
     [Trait(Lane.Name, Lane.Soak)]
     public async Task The_overview_warns_of_a_stuck_actor_whose_page_leads_to_the_cause()
     {
-        var release = await service.JamAsync("checkout", Hostile);
         await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/"));
         await using var ofGroup = await dashboard.OpenAsync(new Uri(service.Url, "ops/"));
+        var release = await service.JamAsync("checkout", Hostile);
 
         foreach (var story in (ILocator[])[page.Page.Locator("#summary"), ofGroup.Page.Locator("#story")])
         {
@@ -45,7 +45,8 @@ public sealed class RunningTests(Dashboard dashboard, CheckoutService service) :
     public async Task The_worst_method_leads_to_the_actor_with_its_exception_and_its_failed_message()
     {
         await service.Actors.Get<Till>("front").TellAsync(new BreakTill(Hostile, Other: "back"));
-        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/#/actors"));
+        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/"));
+        await page.GoToAsync("Actors");
         var worst = page.Page.Locator("#method-rows tr").First;
 
         await Expect(worst).ToContainTextAsync($"IOException: {Hostile}");
@@ -65,7 +66,8 @@ public sealed class RunningTests(Dashboard dashboard, CheckoutService service) :
     public async Task An_actor_shows_names_of_enums_an_exact_period_a_postponement_and_what_is_unknown()
     {
         await service.Actors.Get<Till>("open").TellAsync(new OpenTill());
-        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/#/actors/Till/open"));
+        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/"));
+        await page.Page.EvaluateAsync("location.hash = '#/actors/Till/open'");
         var actor = page.Page.Locator("#actor");
 
         await Expect(actor).ToContainTextAsync("\"Mode\": \"Open\"");

@@ -58,7 +58,7 @@ export const linkTo = ({ kind, name }) => make("a", { href: addressOf("actors", 
 
 /** Returns a table with a command and those that hold it up, down to the cause. */
 export function chainOf(command) {
-  const { element, rows } = tableOf("actor-running", "Running now", headings);
+  const { element, rows } = tableOf("actor-running", "Its command and those that hold it up", headings);
   rows.append(...[command, ...command.chain ?? []].map(one => rowOf(one)));
   return element;
 }

@@ -8,7 +8,6 @@ using Raft.Host.Rendering;
 using Raft.Host.Tests.Commands;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Inspection;
-using Raft.Testing;
 using Raft.Testing.Services;
 using Xunit;
 
