@@ -172,6 +172,25 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         return await AskAsync<NodeStatus>(leader.NodeId, request, timeout, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Finds the leader within the time of a look, and asks it to transfer its leadership.</summary>
+    /// <exception cref="RaftGroupException">The transfer was refused, or no answer arrived.</exception>
+    public async Task<LeadershipTransferred> TransferLeadershipAsync(
+        NodeId? target, TimeSpan look, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        NodeStatus leader;
+        try
+        {
+            leader = await FindLeaderAsync(look, cancellationToken).ConfigureAwait(false);
+        }
+        catch (NoAnswerException e)
+        {
+            throw new TransferRefusedException(TransferRefusal.NoLeader, e.Message);
+        }
+
+        var request = new TransferLeadership(target) { Cluster = cluster.Id };
+        return await AskAsync<LeadershipTransferred>(leader.NodeId, request, timeout, cancellationToken).ConfigureAwait(false);
+    }
+
     private NoSuchNodeException Unknown(NodeId node)
     {
         var names = string.Join(", ", Known.Select(m => m.Id));

@@ -137,22 +137,9 @@ public sealed class RaftGateway : IRaftGroup, IInspectedGroup
     }
 
     /// <inheritdoc/>
-    public async Task<LeadershipTransferred> TransferLeadershipAsync(
-        NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default)
-    {
-        NodeId leader;
-        try
-        {
-            leader = await LeaderAsync(timeout, cancellationToken).ConfigureAwait(false);
-        }
-        catch (NoAnswerException e)
-        {
-            throw new TransferRefusedException(TransferRefusal.NoLeader, e.Message);
-        }
-
-        var transfer = new TransferLeadership(target) { Cluster = _nodes.Cluster.Id };
-        return await _nodes.AskAsync<LeadershipTransferred>(leader, transfer, timeout, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<LeadershipTransferred> TransferLeadershipAsync(
+        NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        _nodes.TransferLeadershipAsync(target, look: timeout, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task<NodeStatus> GetMembersAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>

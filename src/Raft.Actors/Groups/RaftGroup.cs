@@ -304,7 +304,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     public Task<LeadershipTransferred> TransferLeadershipAsync(
         NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _moving?.Gateway.TransferLeadershipAsync(target, timeout, cancellationToken)
-            ?? AskAsync<LeadershipTransferred>(null, new TransferLeadership(target), timeout, cancellationToken);
+            ?? TransferAsync(target, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task<NodeStatus> GetMembersAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
@@ -405,6 +405,21 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
             : GroupNodes.AskAsync<T>(Node, Settings.NodeId, message, timeout, cancellationToken)).ConfigureAwait(false);
     }
 
+    /// <summary>A node that was removed, or is down, knows no leader, although the other nodes may have one.</summary>
+    private async Task<LeadershipTransferred> TransferAsync(NodeId? target, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync<LeadershipTransferred>(null, new TransferLeadership(target), timeout, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (TransferRefusedException e) when (e.Refusal == TransferRefusal.NoLeader)
+        {
+            return await _nodes.TransferLeadershipAsync(target, LeaderSearch.LookOf(timeout), timeout, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
     private async Task<object?> AskDeliveryAsync(object message, TimeSpan timeout, CancellationToken cancellationToken) =>
         (_moving?.Find() ?? this)._delivery is { } delivery
             ? await GroupNodes.AskAsync<object>(delivery, Settings.NodeId, message, timeout, cancellationToken)
@@ -416,8 +431,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         var diagnostics = ActorProps.Create(() => new DiagnosticsActor(Settings, _nodes, links, disk));
         _diagnostics = _system.ActorOf(diagnostics, ProcessPath.DiagnosticsName(Settings.Group));
         if (PubSub.MediatorOf(_system) is var mediator && mediator.IsNobody()) return;
-        var publisher = ActorProps.Create(
-            () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry!.Meter));
+        var publisher = ActorProps.Create(() => new StatePublisher(mediator, Node, Settings.Group));
         MonitoringRequests.Of(_system, mediator).Tell(new MonitoredNode(Settings.Group, Node, publisher));
     }
 }

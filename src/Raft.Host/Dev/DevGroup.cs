@@ -53,9 +53,8 @@ internal sealed class DevGroup(DevNode node, RaftGateway observer, SlowMotion mo
     /// <inheritdoc/>
     public Task<LeadershipTransferred> TransferLeadershipAsync(
         NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        node.Down is { } down
-            ? Task.FromException<LeadershipTransferred>(
-                new TransferRefusedException(TransferRefusal.NoLeader, $"{node.Id} is unavailable: {down.Reason}."))
+        node.Down is not null
+            ? observer.TransferLeadershipAsync(target, Stretched(timeout), cancellationToken)
             : node.Group.TransferLeadershipAsync(target, Stretched(timeout), cancellationToken);
 
     /// <inheritdoc/>

@@ -98,6 +98,7 @@ internal sealed class NodeInspector(
         var status = Status();
         return status with
         {
+            CommitDurations = leader.Telemetry.CommitDurations,
             Followers = leader.FollowerStatuses(state.CommitIndex, node.Now),
             Learners = [.. status.Learners.Select(l => leader.WithProgress(l, state.CommitIndex, node.Now))],
         };

@@ -163,6 +163,12 @@ public sealed record NodeStatus(
     /// <summary>Whether the members are still those with which the cluster was formed. False from an earlier release.</summary>
     internal bool HasFirstMembers { get; init; }
 
+    /// <summary>
+    /// How long the commands that a leader has committed in its term took, as the counts of a histogram. Empty if the node does
+    /// not lead, or runs an earlier release.
+    /// </summary>
+    internal IReadOnlyList<long> CommitDurations { get; init; } = [];
+
     /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
     internal IReadOnlyList<Head>? Verified { get; init; }
 

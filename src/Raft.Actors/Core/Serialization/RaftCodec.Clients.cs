@@ -224,6 +224,7 @@ internal static partial class RaftCodec
         foreach (var member in m.Members)
             proto.Members.Add(new Member { NodeId = member.NodeId.Value, Address = member.Address, Phase = (int)member.Phase });
         foreach (var follower in m.Followers) proto.Followers.Add(ToProto(follower));
+        proto.CommitDurations.Add(m.CommitDurations);
         foreach (var learner in m.Learners) proto.Learners.Add(ToProto(learner));
         (proto.IsChangingMembers, proto.IsRemoved) = (m.IsChangingMembers, m.IsRemoved);
         proto.IsHibernating = m.IsHibernating;
@@ -271,6 +272,7 @@ internal static partial class RaftCodec
         p.AwaitsReadmission)
     {
         Followers = Map(p.Followers, FromProto),
+        CommitDurations = p.CommitDurations.ToArray(),
         Learners = Map(p.Learners, FromProto),
         IsChangingMembers = p.IsChangingMembers,
         IsRemoved = p.IsRemoved,

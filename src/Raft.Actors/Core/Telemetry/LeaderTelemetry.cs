@@ -9,6 +9,10 @@ internal sealed class LeaderTelemetry(NodeTelemetry node)
 {
     private readonly Dictionary<NodeId, RoundTrips> _roundTrips = [];
     private readonly ProposalSpans _spans = new(node);
+    private readonly DurationHistogram _commits = new();
+
+    /// <inheritdoc cref="NodeStatus.CommitDurations"/>
+    public IReadOnlyList<long> CommitDurations => _commits.Read();
 
     /// <summary>A command was accepted.</summary>
     public AcceptedCommand Accepted(Proposal proposal) =>
@@ -20,7 +24,7 @@ internal sealed class LeaderTelemetry(NodeTelemetry node)
     /// <summary>A command was committed.</summary>
     public void Committed(AcceptedCommand command, LogIndex index)
     {
-        node.Committed(command.At);
+        if (command.At is { } since) _commits.Add(node.Committed(since));
         _spans.Commit(index);
     }
 
@@ -64,7 +68,7 @@ internal sealed class LeaderTelemetry(NodeTelemetry node)
 }
 
 /// <summary>What is measured of an accepted command.</summary>
-/// <param name="At">When the leader accepted it; null if nothing measures.</param>
+/// <param name="At">When the leader accepted it; null if no client proposed it.</param>
 /// <param name="Parent">The span of the client's request; default if the command is not traced.</param>
 /// <param name="Span">The leader's span, which ends at the commit; null if the command is not traced.</param>
 internal readonly record struct AcceptedCommand(TimeSpan? At, ActivityContext Parent, Activity? Span);

@@ -47,9 +47,15 @@ internal sealed class NodeTelemetry : IDisposable
     public Activity? Span(string name, ActivityKind kind, ActivityContext parent) =>
         Spans.Start(name, kind, parent)?.SetTag(_group.Key, _group.Value).SetTag(_node.Key, _node.Value);
 
-    public TimeSpan? CommitBegins() => Begin(_instruments.CommitDuration);
+    public TimeSpan CommitBegins() => _clock.HighResMonotonicClock;
 
-    public void Committed(TimeSpan? since) => End(_instruments.CommitDuration, since);
+    /// <returns>How long the commit took.</returns>
+    public TimeSpan Committed(TimeSpan since)
+    {
+        var duration = _clock.HighResMonotonicClock - since;
+        _instruments.CommitDuration.Record(duration.TotalSeconds, _group, _node);
+        return duration;
+    }
 
     public TimeSpan? ApplyBegins() => Begin(_instruments.ApplyDuration);
 

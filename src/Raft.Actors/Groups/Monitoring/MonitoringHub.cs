@@ -18,9 +18,6 @@ internal sealed class MonitoringHub(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A leader that has published nothing for this long counts as absent.</summary>
-    private static readonly TimeSpan Silence = 1.5 * Interval;
-
     /// <summary>
     /// Maximum number of nodes that are accepted before their address is known; a multiple of the size of any group.
     /// </summary>
@@ -31,9 +28,11 @@ internal sealed class MonitoringHub(
 
     /// <summary>The readers that wait for a poll which has not begun yet.</summary>
     private readonly List<PollWanted> _waiting = [];
-    private Term _activeTerm = Term.Zero;
-    private TimeSpan _sampled = Clock;
+    private readonly ActivitySampler _activity = new();
     private bool _isPolling;
+
+    /// <summary>Whether a silent node has made the running poll outlast the time for the next one.</summary>
+    private bool _isOverdue;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -47,7 +46,6 @@ internal sealed class MonitoringHub(
         {
             case NodeStatus status: OnPublished(status.NodeId, status, down: null); break;
             case NodeDown down: OnPublished(down.NodeId, status: null, down); break;
-            case LeaderActivity activity: OnActivity(activity); break;
             case Polled polled: OnPolled(polled); break;
             case Tick: OnTick(); break;
             case Watched: RequestPublishing(); break;
@@ -55,7 +53,7 @@ internal sealed class MonitoringHub(
                 _waiting.Add(wanted);
                 Poll();
                 break;
-            case SubscribeAck: break;
+            case SubscribeAck or LeaderActivity: break;
             default: Unhandled(message); break;
         }
     }
@@ -76,31 +74,17 @@ internal sealed class MonitoringHub(
         monitor.Change(state => state.PutPublished(node, status, down, at));
     }
 
-    /// <summary>Ignores a leader of an older term, which was replaced and does not know it yet.</summary>
-    private void OnActivity(LeaderActivity activity)
-    {
-        if (activity.Term < _activeTerm) return;
-        _activeTerm = activity.Term;
-        Add(new ActivitySample(Time, activity.WritesPerSecond, activity.CommitP50, activity.CommitP99));
-    }
-
-    private void Add(ActivitySample sample)
-    {
-        _sampled = Clock;
-        monitor.Change(state => state.Add(sample));
-    }
-
     private void OnTick()
     {
         RequestPublishing();
-        if (Clock - _sampled > Silence) Add(new ActivitySample(Time, null, null, null));
+        _isOverdue = _isPolling;
         Poll();
     }
 
     private void Poll()
     {
         if (_isPolling) return;
-        _isPolling = true;
+        (_isPolling, _isOverdue) = (true, false);
         var begun = new Polled(Clock, Views: [], Wanted: [.. _waiting]);
         _waiting.Clear();
         pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
@@ -122,10 +106,11 @@ internal sealed class MonitoringHub(
         var known = polled.Views.Select(s => s.Node.NodeId).Concat(published).ToHashSet();
         monitor.Change(state => news.SelectMany(s => state.Put(s, at)).ToArray());
         monitor.Change(state => state.Keep(known));
+        if (_activity.Take(polled.Views, polled.Since, at) is { } sample) monitor.Change(state => state.Add(sample));
         foreach (var (node, _) in _publishedAt.Where(h => h.Value < polled.Since).ToArray()) _publishedAt.Remove(node);
         monitor.OnPolled();
         foreach (var wanted in polled.Wanted) wanted.Done.TrySetResult();
-        if (_waiting.Count > 0) Poll();
+        if (_waiting.Count > 0 || _isOverdue) Poll();
     }
 
     /// <summary>A reader wants to begin with the present state.</summary>

@@ -6,10 +6,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Monitoring;
 
 /// <summary>
-/// Monitors a group. Nodes push their role, term and leader when these change, their indexes about ten times a second while
-/// somebody watches, and the leader pushes the group's activity once a second, all over Akka.Cluster's DistributedPubSub. The
-/// monitor also polls each node once a second, so without Akka.Cluster everything but the activity is at most about a second old.
-/// Thread-safe.
+/// Monitors a group. It polls each node once a second, which also gives the group's activity. With Akka.Cluster, nodes push their
+/// role, term and leader when these change, and their indexes about ten times a second while somebody watches. Thread-safe.
 /// </summary>
 /// <example>
 /// <code>

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Raft.Actors.Nodes;
@@ -12,21 +11,15 @@ namespace Raft.Actors.Monitoring;
 /// </summary>
 /// <param name="mediator">The DistributedPubSub mediator.</param>
 /// <param name="node">The node actor.</param>
-/// <param name="self">The node's name.</param>
 /// <param name="group">The node's group.</param>
-/// <param name="telemetry">The node's Meter.</param>
-internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId self, GroupId group, Meter telemetry)
-    : UntypedActor, IWithTimers, IDisposable
+internal sealed class StatePublisher(IActorRef mediator, IActorRef node, GroupId group) : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ActivityInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a request of a monitor is valid. Monitors repeat it once a second.</summary>
     private static readonly TimeSpan Interest = TimeSpan.FromSeconds(4);
 
-    private CommitMeter? _meter;
     private object? _published;
-    private TimeSpan _wantedUntil;
     private TimeSpan _watchedUntil;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -42,35 +35,26 @@ internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId 
             case NodeDown down: OnStatus(down, isNew: !down.Equals(_published)); break;
             case MonitoringRequested wanted: OnWanted(wanted); break;
             case LookDue: OnLookDue(); break;
-            case ActivityDue: OnActivityDue(); break;
             default: Unhandled(message); break;
         }
     }
 
     protected override void PreStart() => node.Tell(ListenToRole.Instance);
 
-    public void Dispose() => _meter?.Dispose();
-
     private void Look() => node.Tell(GetStatus.Instance);
 
     private void OnStatus(object status, bool isNew)
     {
         _published = status;
-        if (isNew) Publish(status);
+        if (isNew) mediator.Tell(new Publish(MonitoringTopics.Nodes(group), status));
     }
-
-    private void Publish(object news) => mediator.Tell(new Publish(MonitoringTopics.Nodes(group), news));
 
     private void OnWanted(MonitoringRequested wanted)
     {
-        _wantedUntil = Clock + Interest;
-        if (wanted.IsWatched) _watchedUntil = _wantedUntil;
-        if (wanted.IsWatched && !Timers.IsTimerActive(nameof(LookDue)))
+        if (!wanted.IsWatched) return;
+        _watchedUntil = Clock + Interest;
+        if (!Timers.IsTimerActive(nameof(LookDue)))
             Timers.StartPeriodicTimer(nameof(LookDue), new LookDue(), TimeSpan.Zero, LookInterval);
-        if (_meter is not null) return;
-        _meter = new CommitMeter(telemetry);
-        Timers.StartPeriodicTimer(nameof(ActivityDue), new ActivityDue(), TimeSpan.Zero, ActivityInterval);
-        Look();
     }
 
     private void OnLookDue()
@@ -79,21 +63,5 @@ internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId 
         else Look();
     }
 
-    private void OnActivityDue()
-    {
-        if (Clock > _wantedUntil)
-        {
-            Timers.Cancel(nameof(ActivityDue));
-            _meter?.Dispose();
-            _meter = null;
-        }
-        else if (_meter?.Drain(Clock) is { } activity && _published is NodeStatus { Role: RaftRole.Leader } leader)
-        {
-            Publish(new LeaderActivity(self, leader.Term, activity.PerSecond, activity.P50, activity.P99));
-        }
-    }
-
     private sealed record LookDue : INoSerializationVerificationNeeded;
-
-    private sealed record ActivityDue : INoSerializationVerificationNeeded;
 }

@@ -56,6 +56,7 @@ internal static class TransitionDetector
                     Members = a.Members,
                     Followers = a.Followers,
                     Learners = a.Learners,
+                    CommitDurations = a.CommitDurations,
                     ElectionTimeoutLeft = a.ElectionTimeoutLeft,
                     Backup = Coarse(a.Backup) == Coarse(b.Backup) ? a.Backup : b.Backup,
                 };

@@ -1,4 +1,4 @@
-using Raft.Actors.Monitoring;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Host.Commands.Testing;
 

@@ -87,7 +87,7 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
 
         using var answer = await node.PostAsync(Path);
 
-        Assert.Contains("No leader is known", await Problems.DetailOf(answer, 503), StringComparison.Ordinal);
+        Assert.Contains("No node leads", await Problems.DetailOf(answer, 503), StringComparison.Ordinal);
         Assert.Equal(TimeSpan.FromSeconds(1), answer.Headers.RetryAfter?.Delta);
     }
 

@@ -5,7 +5,9 @@ using Akka.TestKit;
 using Raft.Actors.Configuration;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.Actors.Tests.Fixtures;
+using Raft.Actors.Tests.Serialization;
 using Xunit;
 using static Raft.Actors.Tests.Monitoring.MonitoringViews;
 
@@ -37,6 +39,8 @@ public sealed class MonitoringHubTests : PatientTestKit
     }
 
     private NodeView Only => Assert.Single(_monitor.Current.Nodes);
+
+    private IEnumerable<double?> Rates => _monitor.Current.Samples.Select(sample => sample.WritesPerSecond);
 
     [Fact]
     public void What_a_node_publishes_is_known_at_once()
@@ -101,22 +105,43 @@ public sealed class MonitoringHubTests : PatientTestKit
     }
 
     [Fact]
-    public void The_activity_is_that_of_the_newest_leader()
+    public void The_activity_is_what_the_newest_leader_has_committed_between_two_polls()
     {
-        Hear(new LeaderActivity(N2, new Term(8), 100, null, null));
-        Hear(new LeaderActivity(N1, new Term(7), 3, null, null));
+        Answer(HasCommitted(N1, 7, 0), HasCommitted(N2, 8, 5));
+        Pass(Second);
+        Answer(HasCommitted(N1, 7, 3), HasCommitted(N2, 8, 105));
+        Pass(Second);
+        Answer(HasCommitted(N2, 8, 105));
 
-        Assert.Equal([100.0], _monitor.Current.Samples.Select(s => s.WritesPerSecond));
+        Assert.Equal([null, 100.0, 0.0], Rates);
+        Assert.InRange(_monitor.Current.Samples[1].CommitP99!.Value.TotalMilliseconds, 4, 4.5);
+        Assert.Null(_monitor.Current.Samples[2].CommitP50);
     }
 
     [Fact]
-    public void A_second_without_a_leader_is_a_sample_without_numbers()
+    public void A_second_with_a_new_leader_or_none_or_one_that_counts_nothing_is_a_sample_without_numbers()
     {
-        Hear(new LeaderActivity(N2, new Term(8), 100, null, null));
-        Pass(Second);
-        Pass(Second);
+        NodeView[] views = [HasCommitted(N1, 7, 5), HasCommitted(N1, 8, 9), Silent(N1), ViewOf(Leads(N2, 9))];
 
-        Assert.Equal([100.0, null], _monitor.Current.Samples.Select(s => s.WritesPerSecond));
+        foreach (var view in views.Append(views[^1]))
+        {
+            Answer(view);
+            Pass(Second);
+        }
+
+        Assert.Equal([null, null, null, null, null], Rates);
+    }
+
+    [Fact]
+    public void A_silent_follower_delays_each_poll_but_costs_no_sample()
+    {
+        for (var second = 0; second < 3; second++)
+        {
+            Pass(Second);
+            Answer(HasCommitted(N1, 7, 10 * second), Silent(N2));
+        }
+
+        Assert.Equal([null, 10.0, 10.0], Rates);
     }
 
     [Fact]
@@ -130,6 +155,15 @@ public sealed class MonitoringHubTests : PatientTestKit
         _hub.Tell(MonitoringHub.Watched.Instance);
 
         Assert.True(Wanted().IsWatched);
+    }
+
+    /// <summary>A leader whose commands took 4 ms each, as another process gets its status.</summary>
+    private static NodeView HasCommitted(NodeId leader, long term, int commands)
+    {
+        var durations = new DurationHistogram();
+        for (var i = 0; i < commands; i++) durations.Add(TimeSpan.FromMilliseconds(4));
+        var status = Leads(leader, term) with { CommitDurations = durations.Read() };
+        return ViewOf((NodeStatus)Bytes.RoundTrip(status));
     }
 
     private Task<IReadOnlyList<NodeView>> Poll()

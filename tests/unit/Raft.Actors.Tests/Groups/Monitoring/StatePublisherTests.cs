@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
@@ -24,8 +23,6 @@ public sealed class StatePublisherTests : PatientTestKit
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly Meter _meter = new("test");
-    private readonly Histogram<double> _commits;
     private readonly TestProbe _mediator;
     private readonly TestProbe _node;
     private readonly IActorRef _publisher;
@@ -33,10 +30,9 @@ public sealed class StatePublisherTests : PatientTestKit
     public StatePublisherTests()
         : base(ConfigurationFactory.ParseString(SystemConfig).WithFallback(RaftConfig.Reference))
     {
-        _commits = _meter.CreateHistogram<double>("raft.commit.duration");
         _mediator = CreateTestProbe("mediator");
         _node = CreateTestProbe("node");
-        _publisher = Sys.ActorOf(Props.Create(() => new StatePublisher(_mediator, _node, N1, Group, _meter)));
+        _publisher = Sys.ActorOf(Props.Create(() => new StatePublisher(_mediator, _node, Group)));
         _node.ExpectMsg<ListenToRole>();
     }
 
@@ -73,7 +69,6 @@ public sealed class StatePublisherTests : PatientTestKit
     {
         Wanted(isWatched: true);
         Answers(Leads(N1, 7));
-        Answers(Leads(N1, 7));
         Published<NodeStatus>();
 
         Pass(Second / 10);
@@ -90,7 +85,6 @@ public sealed class StatePublisherTests : PatientTestKit
     {
         Wanted(isWatched: true);
         _node.ExpectMsg<GetStatus>();
-        _node.ExpectMsg<GetStatus>();
 
         Pass(5 * Second);
         _node.ReceiveWhile<object>(TimeSpan.FromMilliseconds(1), _ => true);
@@ -100,38 +94,13 @@ public sealed class StatePublisherTests : PatientTestKit
     }
 
     [Fact]
-    public void A_leader_publishes_what_it_committed_in_each_second()
+    public void A_monitor_without_readers_does_not_make_it_poll()
     {
         Wanted(isWatched: false);
-        Answers(Leads(N1, 7));
-        Published<NodeStatus>();
-        for (var i = 0; i < 10; i++) _commits.Record(0.004);
-
-        Pass(Second);
-        var activity = Published<LeaderActivity>();
-        Pass(Second);
-
-        Assert.Equal((10, new Term(7)), (activity.WritesPerSecond, activity.Term));
-        Assert.InRange(activity.CommitP99!.Value.TotalMilliseconds, 4, 4.5);
-        Assert.Equal(new LeaderActivity(N1, new Term(7), 0, null, null), Published<LeaderActivity>());
-    }
-
-    [Fact]
-    public void A_follower_publishes_no_activity()
-    {
-        Wanted(isWatched: false);
-        Answers(Follows(N1, 7, N2));
-        Published<NodeStatus>();
 
         Pass(Second);
 
         IsQuiet();
-    }
-
-    protected override void Dispose(bool disposing)
-    {
-        base.Dispose(disposing);
-        _meter.Dispose();
     }
 
     private void Wanted(bool isWatched)

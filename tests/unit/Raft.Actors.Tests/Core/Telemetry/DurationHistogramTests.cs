@@ -1,22 +1,23 @@
 using CsCheck;
-using Raft.Actors.Monitoring;
+using Raft.Actors.Telemetry;
 using Xunit;
 
-namespace Raft.Actors.Tests.Monitoring;
+namespace Raft.Actors.Tests.Telemetry;
 
 public sealed class DurationHistogramTests
 {
     [Fact]
-    public void Nothing_has_no_quantiles() => Assert.Equal((0, null, null), new DurationHistogram().Drain());
-
-    [Fact]
-    public void Taking_begins_anew()
+    public void Between_two_readings_are_only_the_durations_that_came_after_the_first()
     {
         var histogram = new DurationHistogram();
         histogram.Add(TimeSpan.FromMilliseconds(1));
+        var first = histogram.Read();
+        histogram.Add(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(1, histogram.Drain().Count);
-        Assert.Equal(0, histogram.Drain().Count);
+        var between = DurationHistogram.Between(first, histogram.Read());
+
+        Assert.Equal(1, between.Counts.Sum());
+        AssertNear(1_000_000, between.Quantile(0.5));
     }
 
     [Fact]
@@ -26,7 +27,7 @@ public sealed class DurationHistogramTests
             var histogram = new DurationHistogram();
             foreach (var duration in microseconds) histogram.Add(TimeSpan.FromMicroseconds(duration));
 
-            var (count, p50, p99) = histogram.Drain();
+            var (count, p50, p99) = (histogram.Counts.Sum(), histogram.Quantile(0.5), histogram.Quantile(0.99));
 
             Array.Sort(microseconds);
             Assert.Equal(microseconds.Length, count);
@@ -34,6 +35,6 @@ public sealed class DurationHistogramTests
             AssertNear(microseconds[microseconds.Length - 1 - (microseconds.Length / 100)], p99);
         });
 
-    private static void AssertNear(long exact, TimeSpan? quantile) =>
-        Assert.InRange(quantile!.Value.TotalMicroseconds, exact, exact * 1.125);
+    private static void AssertNear(long exact, TimeSpan quantile) =>
+        Assert.InRange(quantile.TotalMicroseconds, exact, exact * 1.125);
 }
