@@ -1,4 +1,5 @@
 import { ask, askNext, nodes, start } from './nodes.js';
+import { whileBusy } from './presses.js';
 
 const Pause = 1000;
 const money = new Intl.NumberFormat('en', { minimumFractionDigits: 2 });
@@ -12,6 +13,12 @@ function element(tag, text, className = '') {
   created.className = className;
   return created;
 }
+
+/** Without a value of its own, an option would drop the spaces around a name, and mean another account. */
+const optionOf = name => new Option(shownName(name), name);
+
+/** Quotes a name whose spaces would not be seen. */
+const shownName = name => /^\s|\s\s|\s$/.test(name) ? `“${name.replaceAll(' ', '\u00a0')}”` : name;
 
 /** Replaces the items of a list if they have changed, so that a button keeps the focus while nothing happens. */
 function showItems(list, items, create) {
@@ -30,7 +37,7 @@ function notify(text, isProblem = false) {
 /** Sends a request that changes something, says what came of it, and shows the accounts. */
 async function act(done, method, path, body) {
   try {
-    const { node } = await ask(method, path, body);
+    const { node } = await whileBusy(() => ask(method, path, body));
     notify(`${done} ${node} answered.`);
   } catch (problem) {
     notify(problem.message, true);
@@ -47,7 +54,7 @@ function onSubmit(form, send) {
 
 function createCard(name) {
   const card = find('#account').content.cloneNode(true).firstElementChild;
-  find('h3', card).textContent = name;
+  find('h3', card).textContent = shownName(name);
   find('.deposit input', card).setAttribute('aria-label', `Amount to deposit for ${name}`);
   find('.close', card).setAttribute('aria-label', `Close ${name}`);
   find('.close', card).addEventListener('click', () => act(`${name} is closed.`, 'DELETE', accountPath(name)));
@@ -98,9 +105,9 @@ function showAccounts(accounts) {
   find('#total').textContent = accounts.length === 0 ? '' : `${money.format(total)} in all`;
   const from = find('#transfer [name=from]');
   const chosen = from.value;
-  showItems(from, names, name => element('option', name));
+  showItems(from, names, optionOf);
   if (names.includes(chosen)) from.value = chosen;
-  showItems(find('#names'), names, name => element('option', name));
+  showItems(find('#names'), names, optionOf);
 }
 
 function showNodes(answering) {

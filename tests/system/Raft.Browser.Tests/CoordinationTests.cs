@@ -99,7 +99,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await CreateAsync("30");
         await Expect(answer).ToContainTextAsync("A time to live is a duration with a unit");
         await CreateAsync("1 Hour 30m");
-        await Expect(answer).ToContainTextAsync("It expires in 1 h 30 min.");
+        await Expect(answer).ToContainTextAsync("Its time to live is 1 h 30 min.");
         await page.Button("New key").ClickAsync();
         await page.Page.Locator("#keys button", new() { HasText = "expires" }).ClickAsync();
         await Expect(page.Page.Locator("#expiry-value")).ToHaveValueAsync("5400s");

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Raft.Browser.Tests.Browser;
+using Raft.Browser.Tests.Cluster;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
@@ -82,6 +83,49 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
         await Expect(page.Page.Locator("#story")).ToHaveAttributeAsync("data-look", "waiting");
         await Expect(page.Card(follower)).ToContainTextAsync("cut off");
         await Expect(page.Card(follower)).ToContainTextAsync($"The leader, {leader}, can't reach it.");
+    }
+
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task An_experiment_ends_although_its_node_was_restarted_by_hand()
+    {
+        var leader = await dashboard.Cluster.LeaderAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
+        page.Expected = "50";
+        await page.StartAsync("Crash the leader");
+        await page.Button($"Restart {leader}").ClickAsync();
+        await Expect(page.Page.Locator("#fault-answer")).ToHaveTextAsync($"Restart {leader}: done.");
+
+        await page.Button("Restart the node").ClickAsync();
+
+        await Expect(page.Page.Locator("#experiment-told")).ToContainTextAsync("was elected in term");
+        await Expect(page.Page.Locator("#obstacle")).ToHaveTextAsync("Part 1 of 2");
+    }
+
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task The_page_of_a_removed_node_transfers_the_leadership_and_no_experiment_picks_that_node()
+    {
+        await using var cluster = new DevCluster(nodes: 4);
+        await cluster.StartAsync();
+        await cluster.TransferAsync("n2");
+        await cluster.RemoveAsync("n1");
+        await using var own = await dashboard.OpenAsync(cluster);
+        own.Expected = "50";
+        await Expect(own.Card("n1")).ToContainTextAsync("removed");
+
+        await own.Button("Make n3 leader …").ClickAsync();
+        await own.Button("Make n3 lead").ClickAsync();
+        await Expect(own.Page.Locator("#action-answer")).ToContainTextAsync("transferred leadership to n3");
+        await own.GoToAsync("Faults");
+        await own.Page.SelectOptionAsync("#experiment", "Lose the majority");
+        await Expect(own.Page.Locator("#obstacle")).ToContainTextAsync("n1 has no vote.");
+
+        await using var other = await dashboard.OpenAsync(cluster.Urls[2]);
+        other.Expected = "50";
+        await other.GoToAsync("Faults");
+        await other.StartAsync("A crashed follower catches up");
+        await Expect(other.Page.Locator("#experiment-told")).ToContainTextAsync(new Regex("^n[24] lacks ten entries"));
     }
 
     [BrowserFact]

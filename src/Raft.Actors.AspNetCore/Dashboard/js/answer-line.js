@@ -1,29 +1,36 @@
 // The line that says how an action has ended.
-import { make, say } from "./dom.js";
+import { byId, make, say } from "./dom.js";
+import { whileBusy } from "./presses.js";
 
 export class AnswerLine {
   element;
-  #isBusy = false;
 
+  /** Takes the page's element with this id, or creates one. */
   constructor(id) {
-    this.element = make("p", { id, className: "answer", role: "status" });
+    this.element = byId(id) ?? make("p", { id, className: "answer", role: "status" });
   }
 
   say(text, isProblem = false) {
     this.element.classList.toggle("problem", isProblem);
+    this.element.classList.remove("is-unknown");
     say(this.element, text);
   }
 
-  /** Shows the text that an action returns, or its problem. A second click while it runs does nothing. */
-  async try(action) {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
-    this.say("…");
-    try {
-      this.say(await action() ?? "");
-    } catch (e) {
-      this.say(e.message, true);
-    }
-    this.#isBusy = false;
+  /** Shows what an action has thrown. An unknown outcome is no failure. */
+  fail({ message, isUnknown = false }) {
+    this.say(message, !isUnknown);
+    this.element.classList.toggle("is-unknown", isUnknown);
+  }
+
+  /** Runs the action of a press, and shows the text that it returns, or its problem. It gets a function to tell its progress. */
+  try(action) {
+    return whileBusy(async () => {
+      this.say("…");
+      try {
+        this.say(await action(progress => this.say(`${progress} …`)) ?? "");
+      } catch (e) {
+        this.fail(e);
+      }
+    });
   }
 }

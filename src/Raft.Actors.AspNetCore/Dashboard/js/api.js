@@ -1,4 +1,5 @@
 // Requests to the API. All URLs are relative, so that the page works behind any reverse proxy path.
+import { freshness } from "./freshness.js";
 import { nodeClock } from "./time.js";
 
 const timeoutMs = 15_000;
@@ -17,6 +18,13 @@ export const useSecret = accepted => { secret = accepted; };
 
 /** A failed request. The message is for the user. */
 export class Problem extends Error {
+  /** Whether it was a change that may have happened nevertheless. */
+  isUnknown = false;
+
+  static unknown(message) {
+    return Object.assign(new Problem(message), { isUnknown: true });
+  }
+
   constructor(message, status = 0, body = {}) {
     super(message);
     this.status = status;
@@ -38,7 +46,8 @@ let waiting = 0;
 
 /** Sends a request to a path of the API. Throws a Problem if it fails. */
 export async function send(method, path, options) {
-  if (method === "GET" || path.startsWith("dev/")) return request(method, path, options);
+  if (method === "GET") return freshness.watch(path, request(method, path, options));
+  if (path.startsWith("dev/")) return request(method, path, options);
   if (nodeClock.isSlow && waiting >= maxWaiting)
     throw new Problem(`Nothing was sent: ${maxWaiting} requests are already waiting for the nodes. Let time run first.`);
   waiting += 1;
@@ -47,23 +56,32 @@ export async function send(method, path, options) {
 
 async function request(method, path, { body, headers, signal = deadline() } = {}) {
   if (secret) headers = { ...headers, Authorization: `Bearer ${secret}` };
+  const unanswered = (message, status) => (method === "GET"
+    ? new Problem(message, status)
+    : Problem.unknown(`${message} It is unknown whether this was done.`));
   let answer;
   try {
     answer = await fetch(addressOf(path), { method, body, headers, cache: "no-store", signal });
   } catch (e) {
-    throw new Problem(e.name === "TimeoutError"
+    throw unanswered(e.name === "TimeoutError"
       ? `${location.host} did not respond within ${timeoutMs / 1000} seconds.`
       : `The connection to ${location.host} failed.`);
   }
   if (answer.ok) return answer;
   if (answer.status === 401) dispatchEvent(new Event("unauthorized"));
   const problem = await answer.json().catch(() => ({}));
-  throw new Problem(problem.detail ?? `${location.host} responded with status ${answer.status}.`, answer.status, problem);
+  if (problem.title === "Outcome unknown" && method !== "GET") throw Problem.unknown(problem.detail);
+
+  // An error without a problem comes from a proxy, which may have passed the request on.
+  const status = `${location.host} responded with status ${answer.status}.`;
+  if (answer.status >= 500 && !problem.detail) throw unanswered(status, answer.status);
+  throw new Problem(problem.detail ?? status, answer.status, problem);
 }
 
-/** Sends a POST as JSON. The API accepts nothing else, so that a form on another site can't send it. */
-export const post = (path, body = {}) =>
-  send("POST", path, { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
+/** Returns the options of a request with JSON. A POST has nothing else, so that a form on another site can't send it. */
+export const asJson = body => ({ body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
+
+export const post = (path, body = {}) => send("POST", path, asJson(body));
 
 export const get = async path => (await send("GET", path)).json();
 

@@ -80,6 +80,13 @@ export class Cluster {
     return isHeard && this.faultOf(node.nodeId) === "running" && this.stuckFor(node) === 0 && !this.awaitsReadmission(node);
   }
 
+  /** Whether the page's own node keeps up with the leader. A process without a node has no copy that could lag. */
+  get isCopyCurrent() {
+    const own = this.nodes.find(node => node.nodeId === this.seenFrom);
+    return !own || (this.isUp(own) && own.status.leaderId === this.leader?.nodeId
+      && !this.isUnheard(own.nodeId) && this.stuckFor(own) === 0);
+  }
+
   /** Whether a node lost its journal and has not been readmitted yet. */
   awaitsReadmission(node) {
     return node.status?.awaitsReadmission === true;

@@ -14,6 +14,9 @@ export async function chosen(title, text, yes, label, options) {
 /** Returns whether the user confirmed. The button of an action that destroys something has the colour of danger. */
 export function confirmed(title, text, yes, { destroys = false } = {}) {
   const dialog = byId("confirm");
+
+  // One answer must not count for two questions.
+  if (dialog.open) return Promise.resolve(false);
   byId("confirm-title").textContent = title;
   byId("confirm-text").textContent = text;
   byId("confirm-yes").textContent = yes;

@@ -68,13 +68,13 @@ export function refill(parent, children) {
   parent.replaceChildren(...children);
 }
 
-/** Replaces only the elements that differ, to keep the focus and the scroll positions of the others. */
+/** Replaces only the elements that differ, to keep the focus and the scroll positions of the others. A busy button stays. */
 export function renew(parent, children) {
   while (parent.children.length > children.length) parent.lastElementChild.remove();
   children.forEach((child, i) => {
     const old = parent.children[i];
     if (!old) parent.append(child);
-    else if (old.isEqualNode(child)) return;
+    else if (old.isEqualNode(child) || old.matches("button[aria-busy]")) return;
     else if (old.children.length > 0 && old.cloneNode().isEqualNode(child.cloneNode())) renew(old, [...child.children]);
     else old.replaceWith(child);
   });

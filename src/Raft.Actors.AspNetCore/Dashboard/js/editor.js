@@ -1,19 +1,22 @@
-// Reads and writes a key. A write names the revision that it replaces, so that no concurrent change is overwritten unnoticed.
-import { keyPath, read, send } from "./api.js";
-import { previewOf, shownKey, sizeOf } from "./bytes.js";
+// Reads and writes a key. A write names the revision that the user has seen, so that nothing else is overwritten.
+import { AnswerLine } from "./answer-line.js";
+import { keyPath, read } from "./api.js";
+import { shownKey, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
+import { Conflict } from "./conflict.js";
 import { byId, make, refuseLineBreaks, say } from "./dom.js";
 import { ExpiryField } from "./expiry-field.js";
-import { putKey } from "./store-api.js";
-import { durationOf } from "./time.js";
+import { changeOf, deleteKey, getKey, putKey } from "./store-api.js";
+import { durationOf, exactDateAndTime } from "./time.js";
+import { unsaved } from "./unsaved.js";
 import { ValueField } from "./value-field.js";
 
-const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', ""));
-
-const endOf = ({ lease, ttlMs, remainingMs = ttlMs }) =>
-  (ttlMs ? ` It expires in ${durationOf(remainingMs)}.` : lease ? ` It ends with lease ${lease}.` : "");
-
-const numberOf = (answer, header) => (answer.headers.has(header) ? Number(answer.headers.get(header)) : undefined);
+function endOf({ lease, ttlMs, remainingMs }) {
+  if (!ttlMs) return lease ? ` It ends with lease ${lease}.` : "";
+  return remainingMs === undefined
+    ? ` Its time to live is ${durationOf(ttlMs)}.`
+    : ` Its time to live of ${durationOf(ttlMs)} ends at ${exactDateAndTime(Date.now() + remainingMs).slice(0, 19)}.`;
+}
 
 /** A link could not send the token. */
 async function download(key) {
@@ -24,58 +27,91 @@ async function download(key) {
 
 export class Editor {
   #value = new ValueField();
+  #answer = new AnswerLine("store-answer");
   /** The key and the revision that was read; null for a new key. */
   #key = null;
   #revision = null;
-  #newer = null;
   /** The key that was last put into the field, which can't hold line breaks. */
   #entered = "";
   #expiry;
+  #conflict;
   #mayWrite;
   #onChange;
   /** Stands for the action that the fields wait for; null if there is none. The answer to an earlier one must not change them. */
   #awaited = null;
+  /** Whether the outcome of the last action is unknown. A newer revision may then be the user's own. */
+  #isUnsure = false;
 
   /** Calls `onChange` with the open key, or null, after each change, and `openLease` with the id of its lease on request. */
   constructor({ mayWrite, onChange, openLease }) {
     this.#mayWrite = mayWrite;
     this.#onChange = onChange;
     this.#expiry = new ExpiryField(openLease);
+    this.#conflict = new Conflict(this.#value, this.#expiry);
     byId("editor").addEventListener("submit", event => {
       event.preventDefault();
-      this.#try(() => (mayWrite ? this.#save(this.#revision) : this.#read(this.#named)));
+      this.#try(() => (mayWrite ? this.#save(this.#named, this.#revision) : this.#read(this.#named)));
     });
-    byId("editor").addEventListener("input", () => this.#newer === null || this.#showMine());
-    refuseLineBreaks(byId("key"), problem => this.#say(problem, true));
-    byId("new-key").onclick = () => this.#clear();
-    byId("reload").onclick = () => this.#try(() => this.#read(this.#key));
+    for (const type of ["input", "change"]) byId("editor").addEventListener(type, () => this.#onInput());
+    refuseLineBreaks(byId("key"), problem => this.#answer.say(problem, true));
+    byId("new-key").onclick = async () => await unsaved.mayDrop() && this.#clear();
+    byId("reload").onclick = () => this.open(this.#key);
     byId("download").onclick = () => this.#try(() => download(this.#key));
-    byId("delete").onclick = () => this.#try(() => this.#delete());
-    byId("take-theirs").onclick = () => this.#try(() => (this.#newer === 0 ? this.#gone() : this.#read(this.#named)));
-    byId("keep-mine").onclick = () => this.#try(() => this.#save(this.#newer === 0 ? null : this.#newer));
+    byId("delete").onclick = () => this.#try(() => this.#confirmDeletion());
+    byId("take-theirs").onclick = () => this.#takeTheirs(this.#conflict.shown);
+    byId("keep-mine").onclick = () => this.#try(() => this.#insist(this.#conflict.shown));
     this.#show(null, null);
+    unsaved.watch(() => this.#draft);
   }
 
-  open(key) {
-    return this.#try(() => this.#read(key));
+  async open(key) {
+    if (await unsaved.mayDrop()) await this.#try(() => this.#read(key));
   }
 
   /** Shows the key of an address, or null for none. What was typed stays if that key is already open. */
-  follow(key) {
+  async follow(key) {
     if (key === this.#key) return;
+    if (this.#draft && !await unsaved.mayDrop()) return this.#onChange(this.#key);
 
     // The address may name a key that does not exist, and must not stand above the former one.
     this.#empty(key ?? "");
-    if (key !== null) this.open(key);
+    if (key !== null) this.#try(() => this.#read(key));
     else this.#onChange(null);
   }
 
-  /** Warns if the open key has another revision than the one that was read. */
-  compare(keys) {
-    const listed = keys.find(({ key }) => key === this.#key);
-    if (!listed || this.#revision === null || listed.revision <= this.#revision) return;
-    if (this.#mayWrite) this.#warn(listed.revision);
-    else this.#say(`The key now has revision ${listed.revision}. Reload it to see its value.`);
+  /** Goes on with a draft that an earlier page has kept. */
+  restore({ name, revision, value, expiry }) {
+    this.#empty(name);
+    this.#show(revision === null ? null : name, revision);
+    this.#value.typed = value;
+    this.#expiry.typed = expiry;
+    this.#answer.say("These changes are from before the login, and are not saved yet.");
+  }
+
+  /** Shows it if the store no longer has what the editor shows. If that can't be read, the panel is marked as outdated. */
+  async check() {
+    const { shown } = this.#conflict;
+    const [key, revision] = [this.#key, this.#revision];
+    const isAsBefore = () => this.#awaited === null && !this.#isUnsure
+      && key === this.#key && revision === this.#revision && shown === this.#conflict.shown;
+    if (key === null || !isAsBefore()) return;
+    try {
+      const change = await changeOf(key, shown?.theirs?.revision ?? revision);
+      if (!change || (change === "deleted" && shown?.theirs === null)) return;
+      const theirs = change === "deleted" ? null : await getKey(key);
+      if (!isAsBefore()) return;
+      this.#conflict.show({ key, read: revision, theirs, wantsDeletion: shown?.wantsDeletion });
+      this.#answer.say("");
+    } catch {
+      // The key is compared again after the next commit.
+    }
+  }
+
+  /** What would be lost with the fields; null for nothing. */
+  get #draft() {
+    return this.#value.isChanged || this.#expiry.isChanged
+      ? { name: this.#named, revision: this.#revision, value: this.#value.typed, expiry: this.#expiry.typed }
+      : null;
   }
 
   /** The key that the field stands for. */
@@ -89,38 +125,59 @@ export class Editor {
     byId("key").value = shownKey(key);
   }
 
+  #onInput() {
+    if (this.#conflict.shown?.key === this.#named) this.#conflict.compare();
+    else this.#conflict.show(null);
+  }
+
   async #read(key) {
     const own = this.#awaited;
-    const answer = await read(keyPath(key));
-    const bytes = new Uint8Array(await answer.arrayBuffer());
+    const { revision, bytes, end } = await getKey(key);
     if (own !== this.#awaited) return;
     this.#value.bytes = bytes;
-    const [lease, ttlMs, remainingMs] = ["Raft-Lease", "Raft-Ttl-Ms", "Raft-Remaining-Ms"].map(name => numberOf(answer, name));
-    const end = { lease, ttlMs, remainingMs };
-    this.#show(key, revisionOf(answer), end);
-    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.${endOf(end)}`);
+    this.#show(key, revision, end);
+    this.#answer.say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${revision}.${endOf(end)}`);
   }
 
-  async #save(revision) {
-    const [key, own] = [this.#named, this.#awaited];
-    const headers = revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` };
-    const done = await putKey(key, { body: this.#value.bytes, headers }, this.#expiry.wanted);
-    if (own === this.#awaited) this.#show(key, done.revision, done);
-    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done)}`);
+  async #save(key, revision) {
+    const own = this.#awaited;
+    const done = await putKey(key, revision, this.#value.bytes, this.#expiry.wanted).catch(e => this.#refused(e, own, { key }));
+    if (own === this.#awaited) {
+      this.#value.markSaved();
+      this.#show(key, done.revision, done);
+    }
+    this.#answer.say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done)}`);
   }
 
-  async #delete() {
-    const [key, revision, own] = [this.#key, this.#revision, this.#awaited];
+  async #confirmDeletion() {
+    const [key, revision] = [this.#key, this.#revision];
     const warning = "This deletes the key and its value and can't be undone.";
-    if (!await confirmed(`Delete ${shownKey(key)}?`, warning, "Delete key", { destroys: true })) return;
-    await send("DELETE", keyPath(key), { headers: { "If-Match": `"${revision}"` } });
-    if (own === this.#awaited) this.#clear();
-    this.#say(`${shownKey(key)} was deleted.`);
+    if (await confirmed(`Delete ${shownKey(key)}?`, warning, "Delete key", { destroys: true })) await this.#delete(key, revision);
   }
 
-  #gone() {
-    this.#show(null, null);
-    this.#say("The key no longer exists. Save it to create it again.");
+  async #delete(key, revision) {
+    const own = this.#awaited;
+    await deleteKey(key, revision).catch(e => this.#refused(e, own, { key, wantsDeletion: true }));
+    if (own === this.#awaited) this.#clear();
+    this.#answer.say(`${shownKey(key)} was deleted.`);
+  }
+
+  /** Throws the problem of a write, and shows what the store has instead if its condition has failed. */
+  async #refused(problem, own, { key, wantsDeletion = false }) {
+    if (problem.status !== 412) throw problem;
+    const theirs = problem.body.currentRevision === 0 ? null : await getKey(key).catch(() => Promise.reject(problem));
+    if (own === this.#awaited) this.#conflict.show({ key, read: this.#revision, theirs, wantsDeletion });
+    throw new Error(wantsDeletion ? "Nothing was deleted." : "Nothing was written.");
+  }
+
+  /** Replaces exactly the revision that the box shows. */
+  #insist({ key, theirs, wantsDeletion }) {
+    return theirs && wantsDeletion ? this.#delete(key, theirs.revision) : this.#save(key, theirs?.revision ?? null);
+  }
+
+  #takeTheirs({ key, theirs }) {
+    if (theirs) this.#try(() => this.#read(key));
+    else this.#clear();
   }
 
   #clear() {
@@ -134,7 +191,7 @@ export class Editor {
     this.#value.bytes = new Uint8Array();
     this.#enter(name);
     this.#draw(null, null);
-    this.#say("");
+    this.#answer.say("");
   }
 
   #show(key, revision, end) {
@@ -146,44 +203,14 @@ export class Editor {
     this.#expiry.end = end;
     this.#key = key;
     this.#revision = revision;
-    this.#warn(null);
+    this.#isUnsure = false;
+    this.#conflict.show(null);
     const isNew = key === null;
     if (!isNew) this.#enter(key);
     this.#lockWhileWaiting();
     say(byId("editor-title"), !isNew ? `Revision ${revision}` : this.#mayWrite ? "New key" : "Select a key, or type one");
     say(byId("save"), !this.#mayWrite ? "Read" : isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
-  }
-
-  /** Handles a concurrent change: its revision, 0 if the key was deleted, null if there was none. */
-  #warn(newer) {
-    if (newer === this.#newer) return;
-    this.#newer = newer;
-    byId("conflict").hidden = newer === null;
-    if (newer === null) return;
-    const seen = this.#revision === null ? "" : `; you read revision ${this.#revision}`;
-    say(byId("conflict-text"), newer === 0
-      ? "This key was deleted after you read it."
-      : `This key was changed: it now has revision ${newer}${seen}.`);
-    this.#showMine();
-    this.#showTheirs(newer);
-  }
-
-  #showMine() {
-    try {
-      say(byId("mine"), previewOf(this.#value.bytes));
-    } catch (e) {
-      say(byId("mine"), e.message);
-    }
-  }
-
-  async #showTheirs(revision) {
-    say(byId("theirs"), revision === 0 ? "(deleted)" : "…");
-    if (revision === 0) return;
-    const text = await read(keyPath(this.#named))
-      .then(async answer => previewOf(new Uint8Array(await answer.arrayBuffer())))
-      .catch(e => e.message);
-    if (revision === this.#newer) say(byId("theirs"), text);
   }
 
   /** An answer replaces what the fields hold, so they take no input until it has come. */
@@ -198,23 +225,22 @@ export class Editor {
   async #try(action) {
     const [focused, own] = [document.activeElement, Symbol()];
     this.#awaited = own;
+    this.#isUnsure = false;
     this.#lockWhileWaiting();
-    this.#say("…");
+    this.#answer.say("…");
     try {
       await action();
-      if (own === this.#awaited && byId("store-answer").textContent === "…") this.#say("");
+      if (own === this.#awaited && this.#answer.element.textContent === "…") this.#answer.say("");
     } catch (e) {
-      if (own === this.#awaited && e.status === 412) this.#warn(e.body.currentRevision);
-      this.#say(e.status === 412 ? "Nothing was written." : e.message, true);
+      if (own === this.#awaited) this.#isUnsure = e.isUnknown === true;
+      this.#answer.fail(e);
     }
     if (own !== this.#awaited) return;
     this.#awaited = null;
     this.#lockWhileWaiting();
     if (document.activeElement === document.body && !focused?.hidden) focused?.focus();
-  }
 
-  #say(text, isProblem = false) {
-    byId("store-answer").classList.toggle("problem", isProblem);
-    say(byId("store-answer"), text);
+    // A change that came meanwhile was not compared.
+    this.check();
   }
 }

@@ -19,10 +19,21 @@ async function write(count) {
  * Makes the node behind this page the leader: only this node lets the page reach a leader that is cut off from the others.
  * The write opens the client's session, which would otherwise be the entry that waits.
  */
-async function leadHere({ leader, here }) {
-  if (leader !== here) await post("leadership/transfer", { to: here });
+async function leadHere(picked) {
+  const { leader, here } = picked;
+  if (leader !== here) picked.term = (await (await post("leadership/transfer", { to: here })).json()).term;
   await writeColour();
 }
+
+const tooSoon = "The fault ended before a countdown did.";
+
+/** Tells what the cluster has done since an experiment began, because a short fault causes no election. */
+const election = ({ term }, lesson, otherwise = tooSoon) => ({ leader }) => {
+  if (!leader) return "There is no leader at the moment.";
+  return leader.term > term
+    ? `${leader.nodeId} was elected in term ${leader.term}. ${lesson}`
+    : `There was no election: ${leader.nodeId} still leads in term ${leader.term}. ${otherwise}`;
+};
 
 /** Starts a write that can't complete for now, without waiting for the response. */
 function startWrite(key) {
@@ -74,9 +85,9 @@ const crashTheLeader = {
     },
     {
       label: "Restart the node",
-      run: async ({ leader }, faults) => {
-        await faults.node(leader, "restart");
-        return `${leader} reads its journal, learns of the new term and becomes a follower.`;
+      run: async (picked, faults) => {
+        await faults.revive(picked.leader);
+        return election(picked, `${picked.leader} has read its journal, and takes part again.`);
       },
     },
   ],
@@ -98,8 +109,8 @@ const leaveOneBehind = {
     {
       label: "Restart the node",
       run: async ({ others }, faults) => {
-        await faults.node(others[0], "restart");
-        return `Watch the log of ${others[0]} fill up.`;
+        await faults.revive(others[0]);
+        return `${others[0]} runs again, and gets the entries that it has missed.`;
       },
     },
   ],
@@ -110,6 +121,7 @@ const loseTheMajority = {
   will: "A write needs a majority of the nodes. Without one, the entry stays uncommitted in the leader's log, "
     + "and the leader steps down.",
   source: "§5.3, dissertation §6.2",
+  leadsHere: true,
   steps: [
     {
       label: "Pause all followers and write a key",
@@ -122,9 +134,9 @@ const loseTheMajority = {
     },
     {
       label: "Resume the followers",
-      run: async ({ elsewhere }, faults) => {
-        await each(elsewhere, name => faults.node(name, "resume"));
-        return "The nodes elect a leader again. If it has the entry, the entry is committed; otherwise it is replaced.";
+      run: async (picked, faults) => {
+        await each(picked.elsewhere, name => faults.revive(name));
+        return election(picked, "If it had the entry, the entry is committed; otherwise it is replaced.");
       },
     },
   ],
@@ -135,6 +147,7 @@ const replaceATail = {
   will: "A leader that is cut off accepts a write alone. The others elect a leader that has never seen it and continue. When the "
     + "links heal, the entry is replaced. No client was told that it was committed.",
   source: "§5.3, figure 7",
+  leadsHere: true,
   steps: [
     {
       label: "Cut the leader off and write to it",
@@ -148,9 +161,9 @@ const replaceATail = {
     },
     {
       label: "Heal the links",
-      run: async ({ here, elsewhere }, faults) => {
-        await each(elsewhere, name => faults.link(here, name, false));
-        return `The new leader replaces the entry that only ${here} had. If the client still waits, it sends its write again.`;
+      run: async (picked, faults) => {
+        await each(picked.elsewhere, name => faults.link(picked.here, name, false));
+        return election(picked, "An entry that the new leader lacks is replaced, and a client that still waits sends it again.");
       },
     },
   ],
@@ -166,14 +179,14 @@ const cutTheLeaderOff = {
       label: "Cut the leader's links",
       run: async ({ leader, others }, faults) => {
         await each(others, name => faults.link(leader, name, true));
-        return `${leader} is cut off from all other nodes.`;
+        return `${leader} is cut off from all other voters.`;
       },
     },
     {
       label: "Heal the links",
-      run: async ({ leader, others }, faults) => {
-        await each(others, name => faults.link(leader, name, false));
-        return `${leader} learns of the new term and becomes a follower.`;
+      run: async (picked, faults) => {
+        await each(picked.others, name => faults.link(picked.leader, name, false));
+        return election(picked, "A node that learns of a newer term becomes a follower in it.");
       },
     },
   ],
@@ -189,14 +202,16 @@ const cutAFollowerOff = {
       label: "Cut a follower's links",
       run: async ({ leader, others }, faults) => {
         await each([leader, ...others.slice(1)], name => faults.link(others[0], name, true));
-        return `${others[0]} is cut off from all other nodes. Its term does not change.`;
+        return `${others[0]} is cut off from all other voters. Its term does not change.`;
       },
     },
     {
       label: "Heal the links",
-      run: async ({ leader, others }, faults) => {
+      run: async (picked, faults) => {
+        const { leader, others } = picked;
         await each([leader, ...others.slice(1)], name => faults.link(others[0], name, false));
-        return `${others[0]} follows again, and the leader has not changed.`;
+        const result = `${others[0]} is linked again.`;
+        return election(picked, result, result);
       },
     },
   ],

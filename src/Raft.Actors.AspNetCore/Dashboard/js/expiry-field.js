@@ -3,10 +3,20 @@ import { byId, mark } from "./dom.js";
 
 const parts = { never: null, ttl: ["Time to live", "60s"], lease: ["Id of the lease", ""] };
 
+/** Returns the time to live that a key has, or else its lease, as they would be typed. */
+export function expiryOf({ lease, ttlMs }) {
+  if (ttlMs) return { ttl: ttlMs % 1000 === 0 ? `${ttlMs / 1000}s` : `${ttlMs}ms` };
+  return lease ? { lease: `${lease}` } : {};
+}
+
+export const describeExpiry = ({ ttl, lease }) =>
+  (ttl !== undefined ? `Expires after ${ttl}` : lease !== undefined ? `Expires with lease ${lease}` : "Never expires");
+
 export class ExpiryField {
   #kind = byId("expiry");
   #field = byId("expiry-value");
   #lease = null;
+  #saved = {};
 
   /** Calls `openLease` with the id of the key's lease. */
   constructor(openLease) {
@@ -14,13 +24,27 @@ export class ExpiryField {
     byId("show-lease").onclick = () => openLease(this.#lease);
   }
 
-  /** Shows the time to live that the key has, or else its lease. */
-  set end({ lease = null, ttlMs }) {
-    this.#lease = ttlMs ? null : lease;
-    this.#kind.value = ttlMs ? "ttl" : lease === null ? "never" : "lease";
+  /** Shows how the key in the store ends. */
+  set end(end) {
+    this.#saved = expiryOf(end);
+    this.#lease = this.#saved.lease ? end.lease : null;
     byId("show-lease").hidden = this.#lease === null;
+    this.typed = Object.entries(this.#saved)[0] ?? ["never", ""];
+  }
+
+  /** The kind of expiry, and the text beside it. */
+  get typed() {
+    return [this.#kind.value, this.#field.value];
+  }
+
+  set typed([kind, value]) {
+    this.#kind.value = kind;
     this.#showField();
-    if (ttlMs) this.#field.value = ttlMs % 1000 === 0 ? `${ttlMs / 1000}s` : `${ttlMs}ms`;
+    this.#field.value = value;
+  }
+
+  get isChanged() {
+    return describeExpiry(this.wanted) !== describeExpiry(this.#saved);
   }
 
   /** Returns `ttl`, `lease` or neither, as they were typed. */

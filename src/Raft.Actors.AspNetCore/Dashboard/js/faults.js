@@ -1,6 +1,7 @@
 // The fault panel of `raft dev`: breaks and heals nodes and links.
+import { AnswerLine } from "./answer-line.js";
 import { get, post, send } from "./api.js";
-import { byId, make, mark, say } from "./dom.js";
+import { byId, make } from "./dom.js";
 import { writeColour } from "./experiment-list.js";
 import { Experiments } from "./experiments.js";
 import { Links } from "./links.js";
@@ -23,6 +24,7 @@ export class Faults {
   #cluster;
   #onChange;
   #rows = new Map();
+  #answer = new AnswerLine("fault-answer");
   #links;
   #experiments;
   #motion;
@@ -31,9 +33,9 @@ export class Faults {
   constructor(cluster, onChange) {
     this.#cluster = cluster;
     this.#onChange = onChange;
-    this.#links = new Links((a, b, isCut) => this.#do(
+    this.#links = new Links((a, b, isCut) => this.#byHand(
       () => this.link(a, b, !isCut), `${a} and ${b} ${isCut ? "reach each other again" : "can no longer reach each other"}.`));
-    this.#experiments = new Experiments(cluster, this, problem => this.#say(problem, true));
+    this.#experiments = new Experiments(cluster, this, this.#answer);
     this.#motion = new Motion(cluster, request => this.#do(request, ""));
     byId("write").onclick = () => this.#write();
     byId("heal").onclick = () => {
@@ -49,6 +51,12 @@ export class Faults {
 
   node(nodeId, verb) {
     return post(`dev/nodes/${encodeURIComponent(nodeId)}/${verb}`);
+  }
+
+  /** Makes a node run, whatever was done to it meanwhile. */
+  async revive(nodeId) {
+    const { state } = (await get("dev/faults")).nodes.find(node => node.nodeId === nodeId);
+    if (state !== "running") await this.node(nodeId, state === "paused" ? "resume" : "restart");
   }
 
   link(a, b, cut) {
@@ -95,33 +103,25 @@ export class Faults {
       make("span", { className: `state is-${state}`, textContent: isLeader && state === "running" ? "leads" : state }),
       ...verbs[state].map(([verb, label]) => make("button", {
         type: "button", textContent: label, "aria-label": `${label} ${nodeId}`,
-        onclick: () => this.#do(() => this.node(nodeId, verb), `${label} ${nodeId}: done.`),
+        onclick: () => this.#byHand(() => this.node(nodeId, verb), `${label} ${nodeId}: done.`),
       })));
     if (hadFocus) row.querySelector("button").focus();
   }
 
-  /** One write at a time: a write that waits holds one of the browser's six connections. */
-  async #write() {
-    const button = byId("write");
-    if (button.hasAttribute("aria-disabled")) return;
-    mark(button, "aria-disabled", true);
-    this.#say("The write is waiting for a majority …");
-    await this.#do(writeColour, "The write is committed, and the client has its response.");
-    mark(button, "aria-disabled", null);
+  #write() {
+    return this.#do(tell => {
+      tell("The write is waiting for a majority");
+      return writeColour();
+    }, "The write is committed, and the client has its response.");
+  }
+
+  #byHand(fault, text) {
+    this.#experiments.forgetOutcome();
+    return this.#do(fault, text);
   }
 
   async #do(action, text) {
-    try {
-      await action();
-      this.#say(text);
-    } catch (e) {
-      this.#say(e.message, true);
-    }
+    await this.#answer.try(tell => action(tell).then(() => text));
     await this.refresh();
-  }
-
-  #say(text, isProblem = false) {
-    byId("fault-answer").classList.toggle("problem", isProblem);
-    say(byId("fault-answer"), text);
   }
 }

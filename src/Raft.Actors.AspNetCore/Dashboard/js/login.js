@@ -2,6 +2,7 @@
 import { get, operations, post, send, useSecret } from "./api.js";
 import { byId, say } from "./dom.js";
 import { SharedLogin } from "./shared-login.js";
+import { unsaved } from "./unsaved.js";
 
 const linkPrefix = "#login=";
 const tokenPrefix = "#token=";
@@ -34,7 +35,7 @@ export async function logIn() {
   if (caller.expiresAt) byId("log-out").title = `The token expires on ${new Date(caller.expiresAt).toLocaleString()}.`;
   byId("log-out").onclick = () => logOut(shared, login);
   addEventListener("unauthorized", () => leave(shared, login));
-  shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());
+  shared.addEventListener("change", () => shared.current?.id === login.id || reload());
   return caller;
 }
 
@@ -55,7 +56,7 @@ function takeToken(shared) {
 /** The code is in the fragment, which a browser sends neither in a request nor as a referrer. */
 async function followLink(shared) {
   byId("link-help").hidden = false;
-  addEventListener("hashchange", () => location.hash.startsWith(linkPrefix) && location.reload());
+  addEventListener("hashchange", () => location.hash.startsWith(linkPrefix) && reload());
   if (!location.hash.startsWith(linkPrefix)) return;
   const code = location.hash.slice(linkPrefix.length);
   history.replaceState(null, "", location.pathname);
@@ -107,13 +108,20 @@ async function check(shared, login) {
 
 /** The server ends a session, so that a copy of it is useless. The browser forgets it even if the server is gone. */
 async function logOut(shared, login) {
+  if (!await unsaved.mayDrop()) return;
+  unsaved.letGo();
   shared.forget(login.id);
   if (login.isSession) await send("DELETE", "session", { signal: AbortSignal.timeout(2000) }).catch(() => null);
   location.reload();
 }
 
-/** A new page has none of the data that this one showed. */
 function leave(shared, login) {
   shared.forget(login.id);
+  reload();
+}
+
+/** A new page has none of the data that this one showed, except what the user has typed and not saved. */
+function reload() {
+  unsaved.keep();
   location.reload();
 }

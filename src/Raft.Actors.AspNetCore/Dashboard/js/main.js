@@ -5,11 +5,13 @@ import { isStatusView, operations } from "./api.js";
 import { watchAudit } from "./audit.js";
 import { showBackup } from "./backup-line.js";
 import { Cluster } from "./cluster.js";
-import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
+import { byId, onNextFrame, refill, make, say } from "./dom.js";
 import { EventStream } from "./event-stream.js";
 import { Events } from "./events.js";
 import { FailedMessages } from "./failed-messages.js";
 import { Faults } from "./faults.js";
+import { freshness } from "./freshness.js";
+import { showFreshness } from "./freshness-marks.js";
 import { Groups } from "./groups.js";
 import { History } from "./history.js";
 import { Kinds } from "./kinds.js";
@@ -75,6 +77,8 @@ let heardAt = new Date();
 
 const draw = onNextFrame(() => {
   document.title = titleOf(views.current);
+  if (cluster.nodes.length > 0) freshness.takeCluster(cluster);
+  showFreshness();
   if (!offers.cluster) return;
   tell();
   nodes.draw();
@@ -105,20 +109,10 @@ function titleOf(view) {
   return [view.title, ...(isAboutOneGroup(view) ? [leadership] : []), "Raft.Akka"].join(" · ");
 }
 
-const connections = {
-  live: "Live",
-  lost: "Connection lost, reconnecting …",
-};
-
 function showConnection(state) {
-  mark(byId("connection"), "data-state", state);
-  say(byId("connection"), connections[state]);
   lostSince = state === "lost" ? lostSince ?? heardAt : null;
   summary.takeLost(lostSince && storyWithout(lostSince));
-  document.body.classList.toggle("is-stale", lostSince !== null);
-  byId("controls").disabled = lostSince !== null;
-  byId("confirm-yes").disabled = lostSince !== null;
-  draw();
+  freshness.takeConnection(state);
 }
 
 stream.addEventListener("connection", ({ detail }) => showConnection(detail));
@@ -137,13 +131,20 @@ stream.addEventListener("transition", ({ detail }) => {
   history.takeEvent(detail);
   faults?.refresh();
 });
-stream.addEventListener("sample", ({ detail }) => history.takeSample(detail));
+stream.addEventListener("sample", ({ detail }) => {
+  history.takeSample(detail);
+
+  // In a quiet group nothing else would have an outdated panel read again.
+  if (freshness.outdated.size > 0) draw();
+});
 stream.addEventListener("heard", () => { heardAt = new Date(); });
 views.addEventListener("change", draw);
+freshness.addEventListener("change", draw);
 
 if (offers.actors) startActors();
 if (offers.audit) watchAudit();
 views.start(viewsOf(offers));
+store?.restoreDraft();
 if (offers.groups) new Groups(summary, startPlacement, takeBackup).start();
 
 // The stream runs in every view, for the alarms.

@@ -1,5 +1,4 @@
 // The actions that change the members: add, promote, replace and remove.
-import { answer } from "./actions.js";
 import { operations, post, send } from "./api.js";
 import { chosen, confirmed } from "./confirm.js";
 import { learnerOf, membershipOf } from "./membership.js";
@@ -17,43 +16,39 @@ async function force(problem, request) {
 }
 
 /** Requests a change. The cards then show how far it is. */
-async function change(text, request) {
-  answer(`${text} …`);
-  try {
-    await request("").catch(problem => force(problem, request));
-    answer(`${text}. The nodes above show the progress.`);
-  } catch (e) {
-    answer(e.message, true);
-  }
+async function change(tell, text, request) {
+  tell(text);
+  await request("").catch(problem => force(problem, request));
+  return `${text}. The nodes above show the progress.`;
 }
 
-async function add(nodeId) {
+async function add(nodeId, cluster, tell) {
   const isSure = await confirmed(
     `Add ${nodeId} to the members?`,
     `The leader first sends ${nodeId} all entries. Then ${nodeId} gets a vote. Reads and writes continue meanwhile.`,
     `Add ${nodeId}`);
-  if (isSure) await change(`Adding ${nodeId}`, query => post(`members${query}`, { node: nodeId }));
+  return isSure ? change(tell, `Adding ${nodeId}`, query => post(`members${query}`, { node: nodeId })) : "";
 }
 
-async function promote(nodeId) {
+async function promote(nodeId, cluster, tell) {
   const isSure = await confirmed(
     `Give ${nodeId} a vote?`,
     `${nodeId} follows without a vote. As soon as it has all entries, it counts towards a majority.`,
     `Give ${nodeId} a vote`);
-  if (isSure) await change(`Promoting ${nodeId}`, query => post(`${path(nodeId)}/promote${query}`));
+  return isSure ? change(tell, `Promoting ${nodeId}`, query => post(`${path(nodeId)}/promote${query}`)) : "";
 }
 
-async function replace(nodeId, cluster) {
+async function replace(nodeId, cluster, tell) {
   const by = await chosen(
     `Replace ${nodeId}?`,
     `The new node first gets all entries. Then it takes the place of ${nodeId}, which is removed, running or not.`,
     `Replace ${nodeId}`,
     "New node",
     substitutes(cluster));
-  if (by) await change(`Replacing ${nodeId} by ${by}`, query => post(`${path(nodeId)}/replace${query}`, { by }));
+  return by ? change(tell, `Replacing ${nodeId} by ${by}`, query => post(`${path(nodeId)}/replace${query}`, { by })) : "";
 }
 
-async function remove(nodeId, cluster) {
+async function remove(nodeId, cluster, tell) {
   const isVoter = learnerOf(cluster, nodeId) === null;
   const rest = cluster.voters - 1;
   const isSure = await confirmed(
@@ -61,7 +56,7 @@ async function remove(nodeId, cluster) {
     `${nodeId} gets no more entries. Its data stays on its disk.`
     + (isVoter ? ` ${rest} voters remain, and ${Math.floor(rest / 2) + 1} of them must be up.` : ""),
     `Remove ${nodeId}`);
-  if (isSure) await change(`Removing ${nodeId}`, query => send("DELETE", `${path(nodeId)}${query}`));
+  return isSure ? change(tell, `Removing ${nodeId}`, query => send("DELETE", `${path(nodeId)}${query}`)) : "";
 }
 
 /** The nodes that can take the place of a voter. */

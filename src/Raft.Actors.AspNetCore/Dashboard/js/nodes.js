@@ -1,4 +1,5 @@
 // The nodes: a card for each, or a table if there are many.
+import { AnswerLine } from "./answer-line.js";
 import { conditionOf } from "./cluster.js";
 import { animate, Countdown } from "./countdown.js";
 import { byId, make, say } from "./dom.js";
@@ -17,6 +18,8 @@ const numbers = [
   ["Applied", "lastApplied", "entries up to this index are applied to the state"],
 ];
 
+const answer = new AnswerLine("action-answer");
+
 /** A card or a row. Its elements are kept as long as the node is known, to keep the focus. */
 class NodeView {
   element;
@@ -33,7 +36,8 @@ class NodeView {
 
   constructor(nodeId, cluster, actions, isRow) {
     this.#buttons.append(...actions.map(([action, label, run]) => make("button", {
-      type: "button", textContent: label(nodeId), "data-action": action, onclick: () => run(nodeId, cluster),
+      type: "button", textContent: label(nodeId), "data-action": action,
+      onclick: () => answer.try(tell => run(nodeId, cluster, tell)),
     })));
     this.element = isRow ? this.#row(nodeId) : this.#card(nodeId);
     this.element.dataset.node = nodeId;

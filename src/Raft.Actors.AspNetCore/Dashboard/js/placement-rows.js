@@ -1,7 +1,15 @@
 // The tables of the placement. A cell has either text or elements, always the same, so that renew can keep the focus.
 import { make } from "./dom.js";
 
-const looks = { silent: "trouble", dead: "trouble", draining: "waiting" };
+/** The state of a process that is drained does not tell whether it still runs, but only one that answers has figures. */
+export const isUp = ({ memoryBytes }) => memoryBytes > 0;
+
+/** Returns a style, and the state in words. */
+function conditionOf(process) {
+  const { state, whyFull } = process;
+  if (isUp(process)) return [state === "draining" || whyFull ? "waiting" : "well", state];
+  return state === "drained" ? ["waiting", "drained, stopped"] : ["trouble", state === "draining" ? "draining, silent" : state];
+}
 
 /** Returns the subject and verb of a sentence: "No move is", "2 moves are". */
 export const counted = (count, thing) =>
@@ -20,6 +28,7 @@ function roughSizeOf(bytes) {
 
 export function processRow(process, mayDrain) {
   const { nodeId, state, whyFull } = process;
+  const [look, word] = conditionOf(process);
   const figures = [
     roughSizeOf(process.stateBytes), process.writesPerSecond, roughSizeOf(process.memoryBytes),
     `${Math.round(process.busyProcessors * 100)}%`];
@@ -27,16 +36,16 @@ export function processRow(process, mayDrain) {
     ? ["undo", "Undo …", `Undo the drain of ${nodeId} …`]
     : ["drain", "Drain …", `Drain ${nodeId} …`];
   const button = make("button", { type: "button", textContent, "aria-label": label, "data-action": action, "data-node": nodeId });
-  return make("tr", { className: `is-${looks[state] ?? (whyFull ? "waiting" : "well")}`, "data-process": nodeId },
+  return make("tr", { className: `is-${look}`, "data-process": nodeId },
     make("th", { scope: "row", textContent: nodeId }),
     make("td", {},
-      make("span", { className: "role", textContent: state }),
+      make("span", { className: "role", textContent: word }),
       make("p", { className: "reason", textContent: whyFull ? `Gets no more replicas: ${whyFull}.` : "" })),
     text(process.zone, "free"),
     text(process.machine, "free"),
     number(process.replicas),
     number(process.leaderships),
-    ...figures.map(figure => number(process.memoryBytes > 0 ? figure : "–")),
+    ...figures.map(figure => number(isUp(process) ? figure : "–")),
     mayDrain ? make("td", {}, button) : null);
 }
 

@@ -1,4 +1,5 @@
 // The placement of a service: its processes, the moves, the plan, and drains. The answers come from all processes.
+import { AnswerLine } from "./answer-line.js";
 import { get, operations, send } from "./api.js";
 import { confirmed } from "./confirm.js";
 import { byId, make, refill, renew, say, tableOf } from "./dom.js";
@@ -16,7 +17,7 @@ export class Placement {
   #summary;
   #groups;
   #about = make("p", { className: "aside", role: "status" });
-  #answer = make("p", { id: "drain-answer", className: "answer", role: "status" });
+  #answer = new AnswerLine("drain-answer");
   #processes = tableOf("processes", "Processes", [
     "Process", "State", "Zone", "Machine", "#Replicas", "#Leads", "#Size", "#Writes/s", "#Memory", "#CPU",
     ...(this.#mayDrain ? ["Action"] : [])]);
@@ -36,7 +37,7 @@ export class Placement {
     this.#processes.rows.addEventListener("click", ({ target }) => this.#act(target.dataset));
     this.#plan.addEventListener("toggle", () => this.#refresh());
     byId("placement").append(
-      this.#about, this.#processes.element, this.#answer, this.#moves.element, this.#plan, this.#groups.element);
+      this.#about, this.#processes.element, this.#answer.element, this.#moves.element, this.#plan, this.#groups.element);
     byId("placement").hidden = false;
     poll(() => views.shows("placement"), () => this.#refresh(), pause);
   }
@@ -51,7 +52,7 @@ export class Placement {
       this.#summary.takePlacement(placement);
       if (plan) this.#drawPlan(plan);
     } catch (e) {
-      this.#tell(this.#about, `This may be out of date: ${e.message}`, true);
+      this.#tell(e.message, true);
       this.#summary.fail("placement", e.message);
     }
   }
@@ -59,7 +60,6 @@ export class Placement {
   #draw({ planner, processes, groups, moves }) {
     processes.sort((a, b) => a.nodeId.localeCompare(b.nodeId, "en", { numeric: true }));
     this.#tell(
-      this.#about,
       planner
         ? `${planner} plans. ${counted(moves.length, "move")} under way.`
         : "The system group has no leader, so nothing moves. The other groups serve.",
@@ -81,11 +81,7 @@ export class Placement {
 
   async #act({ action, node }) {
     if (!action) return;
-    try {
-      await (action === "drain" ? this.#drain(node) : this.#undo(node));
-    } catch (e) {
-      this.#tell(this.#answer, e.message, true);
-    }
+    await this.#answer.try(() => (action === "drain" ? this.#drain(node) : this.#undo(node)));
     await this.#refresh();
   }
 
@@ -97,21 +93,21 @@ export class Placement {
       `All replicas move off ${node} while the groups serve, and it gets none until the drain is undone. `
       + `${counted(own.length, "move")} planned for it. ${problems.join(" ")}`,
       `Drain ${node}`);
-    if (!isSure) return;
+    if (!isSure) return "";
     await send("PUT", `placement/drained/${encodeURIComponent(node)}`);
-    this.#tell(this.#answer, `${node} can be stopped when its state is drained.`);
+    return `${node} can be stopped when its state is drained.`;
   }
 
   async #undo(node) {
     const isSure = await confirmed(
       `Undo the drain of ${node}?`, `${node} takes its share again, so replicas move to it.`, "Undo the drain");
-    if (!isSure) return;
+    if (!isSure) return "";
     await send("DELETE", `placement/drained/${encodeURIComponent(node)}`);
-    this.#tell(this.#answer, `${node} takes its share again.`);
+    return `${node} takes its share again.`;
   }
 
-  #tell(element, text, isProblem = false) {
-    element.classList.toggle("problem", isProblem);
-    say(element, text);
+  #tell(text, isProblem) {
+    this.#about.classList.toggle("problem", isProblem);
+    say(this.#about, text);
   }
 }

@@ -20,12 +20,14 @@ export function processesOf(groups) {
   });
 }
 
-/** Returns a look, a headline and remarks: for groups with `problems`, processes with `isUp`, and groups with `alarms`. */
+/** Returns a look, a headline and remarks: for groups with `problems`, processes with `isUp` and `isDrained`, and `alarms`. */
 export function storyOfService(groups, processes, alarmed) {
   if (groups.length === 0) return { look: "waiting", headline: "This service has no group yet.", remarks: [] };
   const leaderless = groups.filter(group => !group.leaderId).map(group => group.name);
   const weakened = groups.filter(group => group.leaderId && group.problems.length > 0).map(group => group.name);
-  const down = processes.filter(process => !process.isUp).map(process => process.nodeId);
+  const absent = processes.filter(process => !process.isUp);
+  const down = absent.filter(process => !process.isDrained).map(process => process.nodeId);
+  const retired = absent.filter(process => process.isDrained).map(process => process.nodeId);
   const about = (names, one, many) => (names.length === 0 ? [] : [`${list(names)} ${names.length === 1 ? one : many}`]);
   const remarks = [
     ...about(down, "is down.", "are down."),
@@ -37,8 +39,8 @@ export function storyOfService(groups, processes, alarmed) {
   return {
     look: leaderless.length + alarmed.length > 0 ? "trouble" : remarks.length > 0 ? "waiting" : "well",
     headline: `${ledOf(groups.length - leaderless.length, groups.length)}; `
-      + `${upOf(processes.length - down.length, processes.length)}.`,
-    remarks,
+      + `${upOf(processes.length - absent.length, processes.length)}.`,
+    remarks: [...remarks, ...about(retired, "is drained and stopped.", "are drained and stopped.")],
   };
 }
 

@@ -1,10 +1,13 @@
-// The requests of leases, locks and transactions.
-import { get, keyPath, pathOf, post, read, send } from "./api.js";
+// The requests of keys, leases, locks and transactions.
+import { asJson, get, keyPath, pathOf, post, read, send } from "./api.js";
 import { bytesOfBase64 } from "./bytes.js";
+import { Repeatable } from "./repeatable.js";
 import { millisecondsOf } from "./time.js";
 
 /** A page of a limited token can be short although more leases follow. */
 const maxPages = 10;
+
+const [edits, grants, transactions] = [new Repeatable(), new Repeatable(), new Repeatable()];
 
 export async function listLeases(limit) {
   const leases = [];
@@ -30,19 +33,46 @@ function timeToLiveOf(time) {
 }
 
 /** Grants a lease for a time such as "90s", and returns its id. */
-export const grantLease = async time => (await (await post("leases", { ttlMs: timeToLiveOf(time) })).json()).id;
+export const grantLease = async time => (await grants.send("POST", "leases", asJson({ ttlMs: timeToLiveOf(time) }))).id;
 
 export const keepAlive = id => post(`leases/${id}/keep-alive`);
 
 export const revokeLease = id => send("DELETE", `leases/${id}`);
 
-/** Writes a key that ends with a `lease`, after a `ttl`, or never. Returns the response. */
-export async function putKey(key, options, { ttl, lease = null }) {
+const numberOf = (answer, header) => (answer.headers.has(header) ? Number(answer.headers.get(header)) : undefined);
+
+/** Returns the `revision` of a key, its `bytes`, and its `end`. */
+export async function getKey(key) {
+  const answer = await read(keyPath(key));
+  const [lease, ttlMs, remainingMs] = ["Raft-Lease", "Raft-Ttl-Ms", "Raft-Remaining-Ms"].map(name => numberOf(answer, name));
+  return {
+    revision: Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', "")),
+    bytes: new Uint8Array(await answer.arrayBuffer()),
+    end: { lease, ttlMs, remainingMs },
+  };
+}
+
+/** Returns what has become of a key since a revision, without reading its value: "written", "deleted", or null for nothing. */
+export async function changeOf(key, revision) {
+  const answer = await read("kv", { prefix: key, limit: 1 });
+  const { keys: [first] } = await answer.json();
+  if (first?.key === key) return first.revision > revision ? "written" : null;
+
+  // In slow motion the answer may be from before that revision.
+  return numberOf(answer, "Raft-Index") >= revision ? "deleted" : null;
+}
+
+const conditionOf = revision => (revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` });
+
+/** Replaces a revision, or null, by a key that ends with a `lease`, after a `ttl`, or never. Returns the response. */
+export async function putKey(key, revision, body, { ttl, lease = null }) {
   const path = keyPath(key);
   if (lease !== null && !/^0*[1-9]\d{0,14}$/.test(lease)) throw new Error("The id of a lease is a whole number above 0.");
   const query = ttl !== undefined ? `?ttl=${timeToLiveOf(ttl)}ms` : lease !== null ? `?lease=${Number(lease)}` : "";
-  return (await send("PUT", path + query, options)).json();
+  return edits.send("PUT", path + query, { body, headers: conditionOf(revision) });
 }
+
+export const deleteKey = async (key, revision) => edits.send("DELETE", keyPath(key), { headers: conditionOf(revision) });
 
 /** Returns the number of keys that were deleted. */
 export async function deletePrefix(prefix) {
@@ -66,6 +96,10 @@ export async function getContenders(name) {
 export async function transact(comparisons, then, otherwise, limit) {
   const operations = list =>
     list.map(({ kind, key, ...rest }) => ({ [kind]: key, ...rest, ...(kind === "getPrefix" ? { limit } : {}) }));
-  const done = await (await post("txn", { if: comparisons, then: operations(then), else: operations(otherwise) })).json();
+  const asked = asJson({ if: comparisons, then: operations(then), else: operations(otherwise) });
+
+  // The group keeps the answer to each idempotency key, which mere reads don't need.
+  const onlyReads = [...then, ...otherwise].every(({ kind }) => kind.startsWith("get"));
+  const done = await (onlyReads ? (await send("POST", "txn", asked)).json() : transactions.send("POST", "txn", asked));
   return { ...done, results: done.results.map(result => ({ ...result, entries: result.entries.map(withBytes) })) };
 }

@@ -3,16 +3,20 @@ import { get, operations } from "./api.js";
 import { shownKey } from "./bytes.js";
 import { byId, say } from "./dom.js";
 import { Editor } from "./editor.js";
+import { freshness } from "./freshness.js";
 import { KeyList } from "./key-list.js";
 import { Leases } from "./leases.js";
 import { Locks } from "./locks.js";
 import { poll } from "./poll.js";
 import { TransactionForm } from "./transaction-form.js";
+import { unsaved } from "./unsaved.js";
 import { views } from "./views.js";
 
 const pause = 2000;
 
 export class Store {
+  #editor;
+  #mayEdit;
   #keys;
   #leases;
   #locks;
@@ -31,14 +35,15 @@ export class Store {
       views.open("locks");
       this.#leases.open(id);
     };
-    const editor = new Editor({ mayWrite, onChange: key => this.#select(key), openLease });
+    this.#mayEdit = ({ name }) => mayWrite && (prefixes?.some(prefix => name.startsWith(prefix)) ?? true);
+    const editor = this.#editor = new Editor({ mayWrite, onChange: key => this.#select(key), openLease });
     const openKey = key => {
       views.open("keys");
       byId("editor-title").focus();
       editor.open(key);
     };
     const firstPrefix = prefixes?.[0] ?? "";
-    this.#keys = new KeyList({ firstPrefix, open: key => editor.open(key), onRead: found => editor.compare(found) });
+    this.#keys = new KeyList({ firstPrefix, open: key => editor.open(key), onRead: () => editor.check() });
     this.#leases = new Leases({ isLimited: Boolean(prefixes), openKey, onChange });
     this.#locks = new Locks({ firstPrefix, openLease });
     if (mayWrite) new TransactionForm(onChange).show();
@@ -49,10 +54,19 @@ export class Store {
     views.addEventListener("change", () => this.#isReadable && this.#read());
   }
 
-  /** Reloads at most every two seconds, if something was committed since. */
+  /** Opens what was not saved when the last login ended, if this one may write it. */
+  restoreDraft() {
+    const draft = unsaved.takeKept(this.#mayEdit);
+    if (!draft) return;
+    views.open("keys");
+    this.#editor.restore(draft);
+  }
+
+  /** Reloads at most every two seconds, if something was committed since or a panel is outdated. */
   takeCommitIndex(index) {
     this.#commitIndex = index;
-    if (index === this.#shownAt || this.#isWaiting) return;
+    const isCurrent = index === this.#shownAt && !this.#inSight.some(([id]) => freshness.outdated.has(id));
+    if (isCurrent || this.#isWaiting) return;
     this.#isWaiting = true;
     setTimeout(() => {
       this.#isWaiting = false;
@@ -75,10 +89,13 @@ export class Store {
     views.select("keys", ...(key === null ? [] : [key]));
   }
 
+  get #inSight() {
+    return [["store", this.#keys], ["leases", this.#leases], ["locks", this.#locks]].filter(([id]) => views.shows(id));
+  }
+
   #read() {
     this.#isReadable = true;
-    const panels = [["store", this.#keys], ["leases", this.#leases], ["locks", this.#locks]];
-    return Promise.all(panels.filter(([id]) => views.shows(id)).map(([, panel]) => panel.read()));
+    return Promise.all(this.#inSight.map(([, panel]) => panel.read()));
   }
 }
 

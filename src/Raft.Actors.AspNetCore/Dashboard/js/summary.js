@@ -1,5 +1,6 @@
 // The headline about all groups and processes. It asks nothing itself: the panels below it pass on their answers.
 import { byId } from "./dom.js";
+import { isUp } from "./placement-rows.js";
 import { processesOf, storyOfService } from "./service-story.js";
 import { showStory } from "./story-panel.js";
 
@@ -51,7 +52,7 @@ export class Summary {
     const { groups, processes } = this.#placement;
     return storyOfService(
       [...this.#groups, ...groups],
-      processes.map(({ nodeId, state }) => ({ nodeId, isUp: !["silent", "dead"].includes(state) })),
+      processes.map(process => ({ nodeId: process.nodeId, isUp: isUp(process), isDrained: process.state === "drained" })),
       this.#alarmed);
   }
 }

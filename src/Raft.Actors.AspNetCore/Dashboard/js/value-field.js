@@ -7,6 +7,8 @@ const formats = () => [...document.querySelectorAll('input[name="format"]')];
 export class ValueField {
   #field = byId("value");
   #format = "text";
+  /** The bytes that the store has; null if they are unknown. */
+  #saved = new Uint8Array();
 
   constructor() {
     formats().forEach(radio => radio.addEventListener("change", () => this.#switchTo(radio.value)));
@@ -25,6 +27,30 @@ export class ValueField {
   set bytes(bytes) {
     const text = textOf(bytes);
     this.#show(text === null ? "hex" : "text", text ?? hexOf(bytes));
+    this.#saved = bytes;
+  }
+
+  /** The format and the text as they are, valid or not. */
+  get typed() {
+    return [this.#format, this.#field.value];
+  }
+
+  set typed([format, value]) {
+    this.#show(format, value);
+    this.#saved = null;
+  }
+
+  get isChanged() {
+    try {
+      const { bytes } = this;
+      return bytes.length !== this.#saved?.length || bytes.some((byte, i) => byte !== this.#saved[i]);
+    } catch {
+      return true;
+    }
+  }
+
+  markSaved() {
+    this.#saved = this.bytes;
   }
 
   #switchTo(format) {

@@ -51,6 +51,31 @@ internal sealed class DashboardPage : IAsyncDisposable
         await Assertions.Expect(CurrentView).ToHaveTextAsync(view);
     }
 
+    /// <summary>Clicks twice at one place, and lets something happen between the clicks.</summary>
+    public async Task DoubleClickAsync(ILocator button, Func<Task> between)
+    {
+        await button.ClickAsync();
+        await between();
+        await Page.Mouse.DownAsync(new() { ClickCount = 2 });
+        await Page.Mouse.UpAsync(new() { ClickCount = 2 });
+    }
+
+    /// <summary>Returns a function that says how many changes the page has requested since.</summary>
+    public async Task<Func<Task<int>>> CountChangesAsync()
+    {
+        await Page.EvaluateAsync("""
+            () => {
+              const send = window.fetch;
+              window.changes = 0;
+              window.fetch = (url, options) => {
+                if ((options?.method ?? "GET") !== "GET") window.changes += 1;
+                return send(url, options);
+              };
+            }
+            """);
+        return () => Page.EvaluateAsync<int>("() => window.changes");
+    }
+
     /// <summary>Chooses an experiment and runs its first part.</summary>
     public async Task StartAsync(string experiment)
     {

@@ -48,6 +48,14 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
         answer.EnsureSuccessStatusCode();
     }
 
+    /// <summary>Writes a text, with a time to live unless that is null.</summary>
+    public async Task PutAsync(string key, string value, string? ttl)
+    {
+        var url = new Uri(KeyUrl(key), ttl is null ? "" : $"?ttl={ttl}");
+        using var answer = await _http.PutAsync(url, new StringContent(value));
+        answer.EnsureSuccessStatusCode();
+    }
+
     /// <summary>Returns the value of a key.</summary>
     public Task<string> GetAsync(string key) => _http.GetStringAsync(KeyUrl(key));
 
@@ -75,6 +83,20 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
         {
             using var answer = await _http.DeleteAsync(new Uri(Url, $"api/leases/{lease.GetProperty("id")}"));
         }
+    }
+
+    /// <summary>Removes a node from the members. It keeps running.</summary>
+    public async Task RemoveAsync(string node)
+    {
+        using var answer = await _http.DeleteAsync(new Uri(Url, $"api/members/{node}"));
+        answer.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Pauses a node.</summary>
+    public async Task PauseAsync(string node)
+    {
+        using var answer = await _http.PostAsJsonAsync(new Uri(Url, $"api/dev/nodes/{node}/pause"), new { });
+        answer.EnsureSuccessStatusCode();
     }
 
     /// <summary>Cuts the link between two nodes.</summary>

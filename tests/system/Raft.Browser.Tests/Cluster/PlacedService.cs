@@ -37,6 +37,14 @@ internal sealed class PlacedService(string zone) : IAsyncDisposable
         return Task.WhenAll(_apps.Select(app => app.StartAsync()));
     }
 
+    /// <summary>Stops n4.</summary>
+    public async Task StopLastAsync()
+    {
+        await using var last = _apps[^1];
+        _apps = _apps[..^1];
+        await last.StopAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_apps.Select(app => app.StopAsync()));
