@@ -39,6 +39,9 @@ public sealed class LoginTests(Dashboard dashboard)
         await LogInAsync(page, await File.ReadAllTextAsync(data.File("certs/root-token")));
         await Expect(page.Page.Locator("#alarms p")).ToContainTextAsync("The state exceeds its quota");
         await look(page, "alarm", null);
+        var status = await page.Page.RunAndWaitForPopupAsync(() => page.Page.ClickAsync("footer a[href='api/status']"));
+        await Expect(status.Locator("body")).ToContainTextAsync("commitIndex");
+        await status.CloseAsync();
         await page.GoToAsync("Audit");
         await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
         await Expect(page.Page.Locator("#alarms p")).ToBeVisibleAsync();

@@ -3,7 +3,9 @@ import { freshness } from "./freshness.js";
 import { nodeClock } from "./time.js";
 
 const timeoutMs = 15_000;
-const prefix = document.querySelector('meta[name="raft-api"]').content;
+
+/** The path of the API, relative to the page. */
+export const prefix = document.querySelector('meta[name="raft-api"]').content;
 
 /** The group of a service that the page's address selects; null for the default one. */
 export const selectedGroup = new URLSearchParams(location.search).get("group") || null;

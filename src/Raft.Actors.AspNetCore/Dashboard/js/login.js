@@ -1,5 +1,6 @@
 // Logs in before the page shows anything, if the server requires tokens: by a login link, as another tab did, or by a token.
 import { get, operations, post, send, useSecret } from "./api.js";
+import { openApiLinksWithToken } from "./api-links.js";
 import { byId, say } from "./dom.js";
 import { SharedLogin } from "./shared-login.js";
 import { unsaved } from "./unsaved.js";
@@ -34,6 +35,7 @@ export async function logIn() {
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
   if (caller.expiresAt) byId("log-out").title = `The token expires on ${new Date(caller.expiresAt).toLocaleString()}.`;
   byId("log-out").onclick = () => logOut(shared, login);
+  openApiLinksWithToken();
   addEventListener("unauthorized", () => leave(shared, login));
   shared.addEventListener("change", () => shared.current?.id === login.id || reload());
   return caller;

@@ -6,7 +6,7 @@ namespace Raft.Actors.Monitoring;
 /// <summary>Derives a group's activity from what its leader has committed between two polls.</summary>
 internal sealed class ActivitySampler
 {
-    /// <summary>A reader can cause a poll right after another one, which is too short a time for a rate.</summary>
+    /// <summary>A late poll can be right before the next one, which is too short a time for a rate.</summary>
     private static readonly TimeSpan MinSpan = TimeSpan.FromMilliseconds(500);
 
     private NodeStatus? _leader;

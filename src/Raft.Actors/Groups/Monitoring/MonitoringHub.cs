@@ -18,6 +18,9 @@ internal sealed class MonitoringHub(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    /// <summary>The pause between polls for readers if nodes can't publish, so that no countdown seems to end.</summary>
+    private static readonly TimeSpan WatchedPause = TimeSpan.FromMilliseconds(200);
+
     /// <summary>
     /// Maximum number of nodes that are accepted before their address is known; a multiple of the size of any group.
     /// </summary>
@@ -31,8 +34,8 @@ internal sealed class MonitoringHub(
     private readonly ActivitySampler _activity = new();
     private bool _isPolling;
 
-    /// <summary>Whether a silent node has made the running poll outlast the time for the next one.</summary>
-    private bool _isOverdue;
+    /// <summary>Whether the poll of this second has yet to begin, because an earlier one still runs.</summary>
+    private bool _isDue;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -48,6 +51,7 @@ internal sealed class MonitoringHub(
             case NodeDown down: OnPublished(down.NodeId, status: null, down); break;
             case Polled polled: OnPolled(polled); break;
             case Tick: OnTick(); break;
+            case Look: Poll(); break;
             case Watched: RequestPublishing(); break;
             case PollWanted wanted:
                 _waiting.Add(wanted);
@@ -77,15 +81,15 @@ internal sealed class MonitoringHub(
     private void OnTick()
     {
         RequestPublishing();
-        _isOverdue = _isPolling;
+        _isDue = true;
         Poll();
     }
 
     private void Poll()
     {
         if (_isPolling) return;
-        (_isPolling, _isOverdue) = (true, false);
-        var begun = new Polled(Clock, Views: [], Wanted: [.. _waiting]);
+        var begun = new Polled(Clock, IsSampled: _isDue, Views: [], Wanted: [.. _waiting]);
+        (_isPolling, _isDue) = (true, false);
         _waiting.Clear();
         pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
     }
@@ -106,11 +110,14 @@ internal sealed class MonitoringHub(
         var known = polled.Views.Select(s => s.Node.NodeId).Concat(published).ToHashSet();
         monitor.Change(state => news.SelectMany(s => state.Put(s, at)).ToArray());
         monitor.Change(state => state.Keep(known));
-        if (_activity.Take(polled.Views, polled.Since, at) is { } sample) monitor.Change(state => state.Add(sample));
+        if (polled.IsSampled && _activity.Take(polled.Views, polled.Since, at) is { } sample)
+            monitor.Change(state => state.Add(sample));
         foreach (var (node, _) in _publishedAt.Where(h => h.Value < polled.Since).ToArray()) _publishedAt.Remove(node);
         monitor.OnPolled();
         foreach (var wanted in polled.Wanted) wanted.Done.TrySetResult();
-        if (_waiting.Count > 0 || _isOverdue) Poll();
+        if (_waiting.Count > 0 || _isDue) Poll();
+        else if (mediator.IsNobody() && monitor.Readers.Count > 0)
+            Timers.StartSingleTimer(nameof(Look), new Look(), WatchedPause);
     }
 
     /// <summary>A reader wants to begin with the present state.</summary>
@@ -124,6 +131,8 @@ internal sealed class MonitoringHub(
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 
-    private sealed record Polled(TimeSpan Since, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
+    private sealed record Look : INoSerializationVerificationNeeded;
+
+    private sealed record Polled(TimeSpan Since, bool IsSampled, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
         : INoSerializationVerificationNeeded;
 }

@@ -7,7 +7,8 @@ namespace Raft.Actors.Monitoring;
 
 /// <summary>
 /// Monitors a group. It polls each node once a second, which also gives the group's activity. With Akka.Cluster, nodes push their
-/// role, term and leader when these change, and their indexes about ten times a second while somebody watches. Thread-safe.
+/// role, term and leader when these change, and their indexes about ten times a second while somebody watches. Without it, the
+/// monitor polls five times a second for its readers. Thread-safe.
 /// </summary>
 /// <example>
 /// <code>

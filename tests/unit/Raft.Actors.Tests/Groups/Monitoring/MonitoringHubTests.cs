@@ -27,7 +27,7 @@ public sealed class MonitoringHubTests : PatientTestKit
     private readonly Queue<TaskCompletionSource<IReadOnlyList<NodeView>>> _polls = new();
     private readonly RaftMonitor _monitor = new();
     private readonly TestProbe _mediator;
-    private readonly IActorRef _hub;
+    private IActorRef _hub;
 
     public MonitoringHubTests()
         : base(ConfigurationFactory.ParseString(SystemConfig).WithFallback(RaftConfig.Reference))
@@ -155,6 +155,29 @@ public sealed class MonitoringHubTests : PatientTestKit
         _hub.Tell(MonitoringHub.Watched.Instance);
 
         Assert.True(Wanted().IsWatched);
+    }
+
+    [Fact]
+    public async Task Nodes_that_cannot_publish_are_polled_more_often_while_somebody_watches_and_sampled_once_a_second()
+    {
+        var monitor = new RaftMonitor();
+        _polls.Clear();
+        _hub = Sys.ActorOf(Props.Create(() => new MonitoringHub(ActorRefs.Nobody, monitor, Group, _ => Poll())));
+        Pass(TimeSpan.Zero);
+        Answer(HasCommitted(N1, 7, 0));
+        Pass(Second / 2);
+        Assert.Empty(_polls);
+
+        await using var reader = monitor.WatchAsync().GetAsyncEnumerator();
+        await reader.MoveNextAsync();
+        Pass(Second / 2);
+        for (var poll = 0; poll <= 5; poll++)
+        {
+            Answer(HasCommitted(N1, 7, poll));
+            Pass(Second / 5);
+        }
+
+        Assert.Equal([null, 0.0, 5.0], monitor.Current.Samples.Select(sample => sample.WritesPerSecond));
     }
 
     /// <summary>A leader whose commands took 4 ms each, as another process gets its status.</summary>
