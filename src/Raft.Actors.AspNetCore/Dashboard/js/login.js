@@ -1,7 +1,9 @@
 // Logs in before the page shows anything, if the server requires tokens: by a login link, as another tab did, or by a token.
 import { get, operations, post, send, useSecret } from "./api.js";
+import { openApiLinksWithToken } from "./api-links.js";
 import { byId, say } from "./dom.js";
 import { SharedLogin } from "./shared-login.js";
+import { unsaved } from "./unsaved.js";
 
 const linkPrefix = "#login=";
 const tokenPrefix = "#token=";
@@ -33,8 +35,9 @@ export async function logIn() {
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
   if (caller.expiresAt) byId("log-out").title = `The token expires on ${new Date(caller.expiresAt).toLocaleString()}.`;
   byId("log-out").onclick = () => logOut(shared, login);
+  openApiLinksWithToken();
   addEventListener("unauthorized", () => leave(shared, login));
-  shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());
+  shared.addEventListener("change", () => shared.current?.id === login.id || reload());
   return caller;
 }
 
@@ -55,7 +58,7 @@ function takeToken(shared) {
 /** The code is in the fragment, which a browser sends neither in a request nor as a referrer. */
 async function followLink(shared) {
   byId("link-help").hidden = false;
-  addEventListener("hashchange", () => location.hash.startsWith(linkPrefix) && location.reload());
+  addEventListener("hashchange", () => location.hash.startsWith(linkPrefix) && reload());
   if (!location.hash.startsWith(linkPrefix)) return;
   const code = location.hash.slice(linkPrefix.length);
   history.replaceState(null, "", location.pathname);
@@ -107,13 +110,20 @@ async function check(shared, login) {
 
 /** The server ends a session, so that a copy of it is useless. The browser forgets it even if the server is gone. */
 async function logOut(shared, login) {
+  if (!await unsaved.mayDrop()) return;
+  unsaved.letGo();
   shared.forget(login.id);
   if (login.isSession) await send("DELETE", "session", { signal: AbortSignal.timeout(2000) }).catch(() => null);
   location.reload();
 }
 
-/** A new page has none of the data that this one showed. */
 function leave(shared, login) {
   shared.forget(login.id);
+  reload();
+}
+
+/** A new page has none of the data that this one showed, except what the user has typed and not saved. */
+function reload() {
+  unsaved.keep();
   location.reload();
 }

@@ -18,8 +18,8 @@ internal sealed class MonitoringHub(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A leader that has published nothing for this long counts as absent.</summary>
-    private static readonly TimeSpan Silence = 1.5 * Interval;
+    /// <summary>The pause between polls for readers if nodes can't publish, so that no countdown seems to end.</summary>
+    private static readonly TimeSpan WatchedPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
     /// Maximum number of nodes that are accepted before their address is known; a multiple of the size of any group.
@@ -31,9 +31,11 @@ internal sealed class MonitoringHub(
 
     /// <summary>The readers that wait for a poll which has not begun yet.</summary>
     private readonly List<PollWanted> _waiting = [];
-    private Term _activeTerm = Term.Zero;
-    private TimeSpan _sampled = Clock;
+    private readonly ActivitySampler _activity = new();
     private bool _isPolling;
+
+    /// <summary>Whether the poll of this second has yet to begin, because an earlier one still runs.</summary>
+    private bool _isDue;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -47,15 +49,15 @@ internal sealed class MonitoringHub(
         {
             case NodeStatus status: OnPublished(status.NodeId, status, down: null); break;
             case NodeDown down: OnPublished(down.NodeId, status: null, down); break;
-            case LeaderActivity activity: OnActivity(activity); break;
             case Polled polled: OnPolled(polled); break;
             case Tick: OnTick(); break;
+            case Look: Poll(); break;
             case Watched: RequestPublishing(); break;
             case PollWanted wanted:
                 _waiting.Add(wanted);
                 Poll();
                 break;
-            case SubscribeAck: break;
+            case SubscribeAck or LeaderActivity: break;
             default: Unhandled(message); break;
         }
     }
@@ -76,32 +78,18 @@ internal sealed class MonitoringHub(
         monitor.Change(state => state.PutPublished(node, status, down, at));
     }
 
-    /// <summary>Ignores a leader of an older term, which was replaced and does not know it yet.</summary>
-    private void OnActivity(LeaderActivity activity)
-    {
-        if (activity.Term < _activeTerm) return;
-        _activeTerm = activity.Term;
-        Add(new ActivitySample(Time, activity.WritesPerSecond, activity.CommitP50, activity.CommitP99));
-    }
-
-    private void Add(ActivitySample sample)
-    {
-        _sampled = Clock;
-        monitor.Change(state => state.Add(sample));
-    }
-
     private void OnTick()
     {
         RequestPublishing();
-        if (Clock - _sampled > Silence) Add(new ActivitySample(Time, null, null, null));
+        _isDue = true;
         Poll();
     }
 
     private void Poll()
     {
         if (_isPolling) return;
-        _isPolling = true;
-        var begun = new Polled(Clock, Views: [], Wanted: [.. _waiting]);
+        var begun = new Polled(Clock, IsSampled: _isDue, Views: [], Wanted: [.. _waiting]);
+        (_isPolling, _isDue) = (true, false);
         _waiting.Clear();
         pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
     }
@@ -122,10 +110,14 @@ internal sealed class MonitoringHub(
         var known = polled.Views.Select(s => s.Node.NodeId).Concat(published).ToHashSet();
         monitor.Change(state => news.SelectMany(s => state.Put(s, at)).ToArray());
         monitor.Change(state => state.Keep(known));
+        if (polled.IsSampled && _activity.Take(polled.Views, polled.Since, at) is { } sample)
+            monitor.Change(state => state.Add(sample));
         foreach (var (node, _) in _publishedAt.Where(h => h.Value < polled.Since).ToArray()) _publishedAt.Remove(node);
         monitor.OnPolled();
         foreach (var wanted in polled.Wanted) wanted.Done.TrySetResult();
-        if (_waiting.Count > 0) Poll();
+        if (_waiting.Count > 0 || _isDue) Poll();
+        else if (mediator.IsNobody() && monitor.Readers.Count > 0)
+            Timers.StartSingleTimer(nameof(Look), new Look(), WatchedPause);
     }
 
     /// <summary>A reader wants to begin with the present state.</summary>
@@ -139,6 +131,8 @@ internal sealed class MonitoringHub(
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 
-    private sealed record Polled(TimeSpan Since, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
+    private sealed record Look : INoSerializationVerificationNeeded;
+
+    private sealed record Polled(TimeSpan Since, bool IsSampled, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
         : INoSerializationVerificationNeeded;
 }
