@@ -18,6 +18,8 @@ const sources = [
   ["group-processes", /^groups$/],
   ["placement", /^placement$/],
   ["audit", /^audit$/],
+  ["running", /^running$/],
+  ["methods", /^methods$/],
 ].map(([panel, route, from]) => ({ panel, route, from }));
 
 /** Dispatches "change" when a panel becomes outdated or current, and when the connection changes. */
