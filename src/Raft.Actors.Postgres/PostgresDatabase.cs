@@ -89,6 +89,10 @@ internal sealed class PostgresDatabase
         if (_settings.Host.Contains('=') || _settings.Host.Contains("://", StringComparison.Ordinal)
             || HasPassword(_settings.Database) || HasPassword(_settings.Username))
             throw NoConnectionString();
+
+        // Npgsql takes the first of several hosts that answers. A standby takes no writes, and its journals may be behind.
+        if (HasSeveralHosts && _settings.TargetSessionAttributes != "read-write")
+            _settings.TargetSessionAttributes = "primary";
     }
 
     /// <summary>The server and the database, for people: no password.</summary>
@@ -96,6 +100,8 @@ internal sealed class PostgresDatabase
 
     /// <summary>The connection string for reading events; connections are pooled.</summary>
     public string ConnectionString => _settings.ConnectionString;
+
+    private bool HasSeveralHosts => _settings.Host!.Contains(',');
 
     /// <summary>Returns the database that a connection string names.</summary>
     public static PostgresDatabase Of(string connectionString) => new(connectionString);
@@ -145,8 +151,12 @@ internal sealed class PostgresDatabase
         }
         catch (NpgsqlException e)
         {
+            // Of several hosts, Npgsql says only that none was suitable.
+            var why = HasSeveralHosts && e is not PostgresException and { InnerException: null or AggregateException }
+                ? $"none of the hosts answers as the primary{(e.InnerException is { } all ? $" ({all.Message})" : "")}"
+                : e.Message;
             throw new UnusableJournalException(
-                $"{Name} can't be used for the journal: {e.Message}. Check the server and {host.ConnectionSetting}.", e);
+                $"{Name} can't be used for the journal: {why}. Check the server and {host.ConnectionSetting}.", e);
         }
     }
 

@@ -99,9 +99,9 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
         }
 
         // A reload can turn fsync off at any time, and no session can keep it on.
-        batch.BatchCommands.Add(new NpgsqlBatchCommand("SELECT current_setting('fsync')"));
+        batch.BatchCommands.Add(new NpgsqlBatchCommand(Durability.IsSynced));
         using var reader = batch.ExecuteReader();
-        var isSynced = reader.Read() && reader.GetString(0) == "on";
+        var isSynced = reader.Read() && reader.GetBoolean(0);
 
         // The commit follows the last result, and can fail.
         reader.NextResult();

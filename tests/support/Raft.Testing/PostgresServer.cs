@@ -36,13 +36,27 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>Starts a server.</summary>
     /// <param name="settings">Settings that differ from the defaults, such as <c>fsync=off</c>.</param>
-    public static async Task<PostgresServer> StartAsync(params string[] settings)
+    public static Task<PostgresServer> StartAsync(params string[] settings) =>
+        StartAsync(["initdb", "-A", "trust", "-E", "UTF8"], settings);
+
+    /// <summary>Starts a server that copies this one, and then follows it.</summary>
+    /// <param name="name">Its name in <c>synchronous_standby_names</c>.</param>
+    public Task<PostgresServer> StartStandbyAsync(string name) =>
+        StartAsync(["pg_basebackup", "-h", "127.0.0.1", "-p", $"{_port}", "-R", "-c", "fast"], [$"cluster_name={name}"]);
+
+    /// <summary>Makes a standby the primary.</summary>
+    public Task PromoteAsync() => RunProgramAsync("pg_ctl", "promote", "-w", "-D", Data);
+
+    /// <summary>The server as one of the hosts of a connection string.</summary>
+    public string Address => $"127.0.0.1:{_port}";
+
+    private static async Task<PostgresServer> StartAsync(string[] create, string[] settings)
     {
         var server = new PostgresServer();
         try
         {
             if (Environment.IsPrivilegedProcess) await RunAsync("chown", [User, server._folder.FullName]);
-            await server.RunProgramAsync("initdb", "-D", server.Data, "-U", User, "-A", "trust", "-E", "UTF8", "--no-sync");
+            await server.RunProgramAsync(create[0], [.. create[1..], "-D", server.Data, "-U", User, "--no-sync"]);
             await server.StartAgainAsync(settings);
             return server;
         }
