@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -10,7 +9,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -61,8 +59,7 @@ internal sealed class RaftRoutes
         var stopping = lifetime.ApplicationStopping;
         var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
         var events = new EventStreams(stopping);
-        var meter = routes.ServiceProvider.GetRequiredService<IMeterFactory>().Create(RaftTelemetry.Name);
-        void ReportLimits(IRaftGroup group) => group.Inspection.Limits.GaugesOf(meter, group.Self).Add(this, () =>
+        void ReportLimits(IRaftGroup group) => group.Inspection.Limits.GaugesOf(group.Self).Add(this, () =>
         [
             new(LimitNames.Watches, watches.Open, Store is null ? 0 : watches.Limit),
             new(LimitNames.EventStreams, events.Open, events.Limit),

@@ -1,10 +1,10 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Remote.Tcp;
 
@@ -27,23 +27,26 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals) : IProv
     }
 
     /// <inheritdoc/>
-    public void Measure(Meter meter, KeyValuePair<string, object?>[] tags)
+    public void Measure(ProcessMetrics metrics, NodeId node)
     {
         if (Interlocked.Exchange(ref _isMeasured, 1) == 1) return;
-        meter.CreateObservableCounter(
+        var (source, own) = (new MetricSource(metrics), new Series(Group: null, node.Value));
+        source.Counter(
             "raft.transport.refused_connections",
-            () => new Measurement<long>(refusals.Connections, tags),
-            description: "Connections to other processes that were refused or closed because of their peers");
-        meter.CreateObservableCounter(
+            unit: null,
+            "Connections to other processes that were refused or closed because of their peers",
+            () => [new(refusals.Connections, own)]);
+        source.Counter(
             "raft.transport.dropped_messages",
-            () => new Measurement<long>(refusals.Messages, tags),
-            description: "Messages that their senders may not send");
+            unit: null,
+            "Messages that their senders may not send",
+            () => [new(refusals.Messages, own)]);
         if (dialer.Credentials is not { } credentials) return;
-        meter.CreateObservableGauge(
+        source.Gauge(
             "raft.transport.certificate_remaining",
-            () => new Measurement<long>(SecondsLeft(credentials.Recent), tags),
-            unit: "s",
-            description: "Time until the certificate of the process, or one of its CAs, expires");
+            "s",
+            "Time until the certificate of the process, or one of its CAs, expires",
+            () => [new(SecondsLeft(credentials.Recent), own)]);
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,4 @@
-using Raft.Actors.Telemetry;
+using Akka.Actor;
 
 namespace Raft.Actors.Groups;
 
@@ -11,8 +11,7 @@ internal interface IInspectedGroup : IRaftGroup
     GroupInspection Inspection { get; }
 
     /// <summary>
-    /// The <c>Scope</c> of the Meter of this process's node. It distinguishes the node's metrics from those of other nodes in the
-    /// process; null if the process has no node.
+    /// The <c>Scope</c> of the Meter of this process. It distinguishes its metrics from those of other nodes in the same program.
     /// </summary>
-    NodeScope? Scope { get; }
+    Address Scope { get; }
 }

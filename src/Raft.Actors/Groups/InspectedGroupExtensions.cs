@@ -1,4 +1,4 @@
-using Raft.Actors.Telemetry;
+using Akka.Actor;
 
 namespace Raft.Actors.Groups;
 
@@ -16,6 +16,6 @@ internal static class InspectedGroupExtensions
                 + "Use a RaftGroup or a RaftGateway.");
 
         /// <inheritdoc cref="IInspectedGroup.Scope"/>
-        public NodeScope? Scope => (group as IInspectedGroup)?.Scope;
+        public Address? Scope => (group as IInspectedGroup)?.Scope;
     }
 }

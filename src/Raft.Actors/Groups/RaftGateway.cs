@@ -68,7 +68,7 @@ public sealed class RaftGateway : IRaftGroup, IInspectedGroup
 
     GroupInspection IInspectedGroup.Inspection => Inspection;
 
-    NodeScope? IInspectedGroup.Scope => null;
+    Address IInspectedGroup.Scope => ProcessMetrics.ScopeOf(Inspection.System);
 
     /// <inheritdoc/>
     public ChangeLog? Changes => null;

@@ -50,7 +50,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     private StrongBox<IStateMachine>? _machine;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
-        NodeScope scope, NodeTelemetry telemetry)
+        NodeTelemetry telemetry)
     {
         _system = system;
         _nodes = nodes;
@@ -64,7 +64,6 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         Settings = settings;
         Node = node;
         Changes = changes;
-        Scope = scope;
     }
 
     /// <summary>Creates a placed group.</summary>
@@ -82,9 +81,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
     /// <summary>The node. The reference stays valid when the node fails and restarts.</summary>
     public IActorRef Node { get; }
 
-    internal NodeScope? Scope => field ?? _moving?.Find()?.Scope;
-
-    NodeScope? IInspectedGroup.Scope => Scope;
+    Address IInspectedGroup.Scope => ProcessMetrics.ScopeOf(_system);
 
     /// <summary>Starts the node, which recovers from its journal and then joins its group. Returns at once.</summary>
     /// <param name="system">
@@ -128,13 +125,10 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
 #pragma warning disable RS0030 // The only source of randomness: everything below takes a Random.
         var random = new Random();
 #pragma warning restore RS0030
-        var address = ((ExtendedActorSystem)system).Provider.DefaultAddress;
-        var scope = new NodeScope(settings.Group, new RaftMember(settings.NodeId, address.Host ?? "", address.Port ?? 0));
-        var telemetry = new NodeTelemetry(scope, system.Scheduler);
+        var metrics = ProcessMetrics.Of(system);
+        var telemetry = new NodeTelemetry(settings.Group, settings.NodeId, system.Scheduler, metrics);
         telemetry.ObserveLinks(() => links.Peers.Counts.Where(c => directory.Find(c.Key) is not null));
-        PeerProofs.Of(system).Transport?.Measure(
-            telemetry.Meter,
-            [new(RaftTelemetry.GroupTag, settings.Group.Value), new(RaftTelemetry.NodeTag, settings.NodeId.Value)]);
+        PeerProofs.Of(system).Transport?.Measure(metrics, settings.NodeId);
         if (journal is not null) telemetry.ObserveJournal(() => journal.Damage, () => journal.WhyReadOnly);
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
@@ -156,7 +150,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         vacant?.Tell(start, ActorRefs.NoSender);
         var node = vacant ?? system.ActorOf(
             RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
-        var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry) { _ownsSupervisor = vacant is null };
+        var group = new RaftGroup(system, settings, nodes, node, changes, telemetry) { _ownsSupervisor = vacant is null };
         (group._start, group._machine) = (start, newest);
         if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, journal?.Disk);
         links.Add(settings.Group, node, directory);
@@ -417,7 +411,7 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         _diagnostics = _system.ActorOf(diagnostics, ProcessPath.DiagnosticsName(Settings.Group));
         if (PubSub.MediatorOf(_system) is var mediator && mediator.IsNobody()) return;
         var publisher = ActorProps.Create(
-            () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry!.Meter));
+            () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry!));
         MonitoringRequests.Of(_system, mediator).Tell(new MonitoredNode(Settings.Group, Node, publisher));
     }
 }

@@ -4,10 +4,10 @@ using Raft.ReplicatedActors.Hosting;
 
 namespace Raft.Hosting.Settings;
 
-/// <summary>The section <c>Raft:Actors</c>: the numbers and durations of <see cref="ReplicatedActorsOptions"/>.</summary>
+/// <summary>The section <c>Raft:Actors</c>: the plain values of <see cref="ReplicatedActorsOptions"/>.</summary>
 internal static class ActorSettings
 {
-    private static readonly Type[] Kinds = [typeof(int), typeof(long), typeof(TimeSpan)];
+    private static readonly Type[] Kinds = [typeof(int), typeof(long), typeof(TimeSpan), typeof(bool)];
 
     /// <summary>Returns what sets the options that the section has.</summary>
     public static Action<ReplicatedActorsOptions> Read(SectionReader read)
@@ -22,6 +22,7 @@ internal static class ActorSettings
 
     private static object? ValueOf(SectionReader read, string key, Type type) =>
         type == typeof(TimeSpan) ? read.Value(key, "a duration with its unit, such as 30s", DurationText.Parse)
+        : type == typeof(bool) ? read.Value(key, "true or false", bool.Parse)
         : type == typeof(long) ? (object?)read.Value(key, "a size such as 4GiB", SizeText.Parse)
         : key.EndsWith("Bytes", StringComparison.Ordinal)
             ? read.Value(key, "a size such as 512KiB", text => checked((int)SizeText.Parse(text)))

@@ -1,9 +1,9 @@
+using Akka.Actor;
 using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
 namespace Raft.Host.Dev;
@@ -18,7 +18,7 @@ internal sealed class DevGroup(DevNode node, RaftGateway observer, SlowMotion mo
     public NodeId? Self => node.Id;
 
     /// <inheritdoc/>
-    public NodeScope? Scope => node.Group.Scope;
+    public Address Scope => node.Group.Scope!;
 
     /// <inheritdoc/>
     public ChangeLog? Changes => node.Group.Changes;

@@ -38,7 +38,9 @@ internal static class NodeMetrics
 
     private static bool IsOwn(Meter meter, IRaftGroup group, IMeterFactory server) => meter.Name switch
     {
-        RaftTelemetry.Name when meter.Scope is NodeScope scope => scope == group.Scope,
+        // In raft dev, a server reports its limits in the ActorSystem of the observer.
+        RaftTelemetry.Name => Equals(meter.Scope, group.Scope)
+            || (group is IInspectedGroup own && Equals(meter.Scope, ProcessMetrics.ScopeOf(own.Inspection.System))),
         Meters.Runtime => true,
         _ => meter.Scope == server,
     };

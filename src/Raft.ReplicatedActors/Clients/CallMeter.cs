@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Raft.Actors.Clients;
 using Raft.Actors.Telemetry;
@@ -10,7 +9,7 @@ namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
 /// Measures the calls of this process: for each kind of actors the outcomes and the latency, as metrics and for operators; and
-/// a span for each call. None of them has the names of actors, because a service may have millions.
+/// a span for each call. No metric has the names of actors, because a service may have millions.
 /// </summary>
 internal sealed class CallMeter : IDisposable
 {
@@ -18,7 +17,8 @@ internal sealed class CallMeter : IDisposable
     private readonly string _node;
     private readonly Func<TimeSpan> _clock;
     private readonly Dictionary<ActorKind, (CallTally Commands, CallTally Queries)> _kinds;
-    private readonly Histogram<double> _duration;
+    private readonly ActorCatalog _catalog;
+    private CallMetrics? _metrics;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="groups">The names of the first groups.</param>
@@ -26,15 +26,12 @@ internal sealed class CallMeter : IDisposable
     /// <param name="clock">A clock of this process that never goes back.</param>
     public CallMeter(ActorCatalog catalog, IReadOnlyList<string> groups, string node, Func<TimeSpan> clock)
     {
-        (_groups, _node, _clock) = (groups, node, clock);
+        (_catalog, _groups, _node, _clock) = (catalog, groups, node, clock);
         _kinds = catalog.Kinds.ToDictionary(kind => kind, _ => (new CallTally(), new CallTally()));
-        _duration = Meter.CreateHistogram(
-            "raft.actor.call.duration",
-            "s",
-            "From the call of an actor to its result, in the process of the caller.",
-            tags: null,
-            NodeInstruments.Durations);
     }
+
+    /// <summary>Shows the calls as metrics from now on.</summary>
+    public void Publish(ProcessMetrics process) => _metrics = new CallMetrics(process, _kinds.Keys, _node);
 
     /// <summary>Returns all calls as a message to other processes.</summary>
     public ProcessCalls Report()
@@ -55,8 +52,7 @@ internal sealed class CallMeter : IDisposable
         var span = Spans.Request("raft.actor.call");
         span?.SetTag(RaftTelemetry.GroupTag, _groups.NameOf(group))
             .SetTag(RaftTelemetry.NodeTag, _node)
-            .SetTag("raft.actor.kind", kind.Name)
-            .SetTag("raft.actor.message", call.Type);
+            .Describe("call", _catalog, call);
         return new StartedCall(kind, group, isCommand, _clock(), span);
     }
 
@@ -69,23 +65,12 @@ internal sealed class CallMeter : IDisposable
         var outcome = OutcomeOf(failure);
         var calls = _kinds[call.Kind];
         (call.IsCommand ? calls.Commands : calls.Queries).Add(outcome, duration);
-        Spans.End(call.Span, failure?.Message);
-        if (!_duration.Enabled) return;
-        _duration.Record(
-            duration.TotalSeconds,
-            [
-                new(RaftTelemetry.GroupTag, _groups.NameOf(call.Group)),
-                new(RaftTelemetry.NodeTag, _node),
-                new("raft.actor.kind", call.Kind.Name),
-                new("raft.actor.request", call.IsCommand ? "command" : "query"),
-                new("raft.outcome", NameOf(outcome)),
-            ]);
+        Spans.End(call.Span, _catalog.NamesInTelemetry ? failure?.Message : failure?.GetType().Name);
+        _metrics?.Record(call, _groups, outcome, duration);
     }
 
-    public Meter Meter { get; } = new(RaftTelemetry.Name);
-
-    /// <summary>Disposes of the Meter, so that listeners drop it.</summary>
-    public void Dispose() => Meter.Dispose();
+    /// <summary>Ends its counters.</summary>
+    public void Dispose() => _metrics?.Dispose();
 
     internal static CallOutcome OutcomeOf(Exception? failure) => failure switch
     {
@@ -93,14 +78,6 @@ internal sealed class CallMeter : IDisposable
         ActorRefusedException or RequestRefusedException or OverloadedException or NoSpaceException => CallOutcome.Refused,
         ActorFailedException or ActorDefinitionException or JsonException => CallOutcome.Failed,
         _ => CallOutcome.Unanswered,
-    };
-
-    private static string NameOf(CallOutcome outcome) => outcome switch
-    {
-        CallOutcome.Done => "done",
-        CallOutcome.Refused => "refused",
-        CallOutcome.Failed => "failed",
-        _ => "unanswered",
     };
 }
 

@@ -6,6 +6,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -33,6 +34,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
     private readonly ActorWatches _watches;
     private readonly SlotRetryOptions _retry;
     private readonly SlotRoutes _routes = new();
+    private readonly ProcessMetrics _metrics = new();
 
     /// <param name="service">The name of the replicated actors.</param>
     /// <param name="connect">Creates the client of the Raft group with a name.</param>
@@ -120,10 +122,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
         "A client does not know the version of the nodes' program. Call RaiseVersionAsync in the process of a node.");
 
     /// <summary>The clients of the groups stop with their ActorSystem.</summary>
-    public void Dispose()
-    {
-        foreach (var kind in _kinds.Values.Where(kind => kind.IsValueCreated)) kind.Value.Meter.Dispose();
-    }
+    public void Dispose() => _metrics.Dispose();
 
     private static EventCursor CursorOf<TActor>(string name, EventPosition? after) => new(Kind<TActor>.Name.Local, name, after);
 
@@ -163,9 +162,10 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
         var count = new GroupCount(layout.Groups);
         foreach (var group in numbers) count.OnStored(group, layout.Groups);
         var meter = new CallMeter(catalog, [.. numbers.Select(NameOf)], node: "", _clock);
+        meter.Publish(_metrics);
         ActorClient ClientOf(int? slot) =>
             new(catalog, router, meter, count) { Located = slot, Filters = Filters, Whole = this };
-        return new KindClients(ClientOf(slot: null), ClientOf, meter);
+        return new KindClients(ClientOf(slot: null), ClientOf);
     }
 
     private Router RouterOf(ActorLocation layout) =>
@@ -175,7 +175,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
 
     private IRaftClient Group(int group) => _groups.GetOrAdd(group, number => new(() => _connect(NameOf(number)))).Value;
 
-    private sealed record KindClients(ActorClient OfAll, Func<int?, ActorClient> OfSlot, CallMeter Meter);
+    private sealed record KindClients(ActorClient OfAll, Func<int?, ActorClient> OfSlot);
 
     private static class Kind<TActor>
     {

@@ -6,6 +6,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
@@ -71,11 +72,10 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
     public void Publish(CallMeter calls, ActorWatches watches)
     {
         var (own, count) = (replicas.Permanent, actors.Count);
-        system.RegisterOnTermination(calls.Dispose);
-        Inboxes.Start(own.Settings.NodeId.Value);
-        system.RegisterOnTermination(Inboxes.Dispose);
+        calls.Publish(ProcessMetrics.Of(system));
+        Inboxes.Publish(ProcessMetrics.Of(system), own.Settings.NodeId.Value);
         system.ActorOf(Props.Create(() => new CallReporter(calls, count)), CallReporter.NameOf(actors.Name));
-        own.Inspection.Limits.GaugesOf(calls.Meter, own.Self).Add(watches, () => [watches.Limit]);
+        own.Inspection.Limits.GaugesOf(own.Self).Add(watches, () => [watches.Limit]);
     }
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>

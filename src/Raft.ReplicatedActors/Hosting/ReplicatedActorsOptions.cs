@@ -110,6 +110,12 @@ public sealed class ReplicatedActorsOptions
     public TimeSpan KeepEventsFor { get; set; } = EventLimits.Default.Age;
 
     /// <summary>
+    /// Whether spans and the scopes of handlers' log lines have the actor's name, and a failed span the text of its error, which
+    /// may contain names. Default false, because names may be personal data.
+    /// </summary>
+    public bool NamesInTelemetry { get; set; }
+
+    /// <summary>
     /// Writes messages, results and states. It can't change later, unless the new one reads what the old one wrote. Default:
     /// JSON.
     /// </summary>
@@ -362,6 +368,7 @@ public sealed class ReplicatedActorsOptions
             Count = new GroupCount(learnsGroups ? null : Groups),
             Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
             MaxStateBytes = MaxStateBytes,
+            NamesInTelemetry = NamesInTelemetry,
             Migrations = [.. _migrations],
         };
 }

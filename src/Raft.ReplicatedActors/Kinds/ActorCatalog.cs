@@ -51,6 +51,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     public ProgramShapes Shapes => _shapes ?? Interlocked.CompareExchange(ref _shapes, new(this, _codec), null) ?? _shapes;
 
+    /// <summary>Whether spans and log scopes have the names of actors.</summary>
+    public bool NamesInTelemetry { get; init; }
+
     /// <summary>The size beyond which no state grows.</summary>
     public int MaxStateBytes { get; init; } = int.MaxValue;
 

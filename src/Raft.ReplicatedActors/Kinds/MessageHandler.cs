@@ -30,6 +30,9 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
     /// <summary>The handler as the program has it, for errors.</summary>
     public string Signature => Declared?.Name ?? $"Handle({name})";
 
+    /// <summary>The name of its method in an interface, or else of its message: for spans and log scopes.</summary>
+    public string MethodName { get; } = method.Declared?.Name ?? name;
+
     /// <summary>Whether it may wait.</summary>
     public bool IsAsynchronous { get; } = method.IsAsynchronous;
 

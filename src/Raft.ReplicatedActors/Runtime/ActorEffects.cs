@@ -30,13 +30,19 @@ internal sealed class ActorEffects(
         var parsed = ActorEffect.Parser.ParseFrom(effect.Payload.Span);
         using var span = Spans.Start("raft.actor.deliver", ActivityKind.Consumer, Spans.Context(new TraceParent(parsed.Trace)));
         if (span is not null) Activity.Current = span;
-        await DeliverAsync(group, effect, parsed, cancellationToken).ConfigureAwait(false);
+        await DeliverAsync(group, effect, parsed, span, cancellationToken).ConfigureAwait(false);
     }
 
-    private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, CancellationToken cancellationToken)
+    private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, Activity? span, CancellationToken cancellationToken)
     {
-        if (catalog.CommandOf(group, effect) is { } command) return SendAsync(group, command, cancellationToken);
+        if (catalog.CommandOf(group, effect) is { } command)
+        {
+            span?.Describe("deliver", catalog, command.Call);
+            return SendAsync(group, command, cancellationToken);
+        }
+
         var receiver = ReceiverOf(new StoredValue(parsed.Emitted, parsed.Qualified, parsed.Payload));
+        span?.DisplayName = $"deliver {receiver.Effect.Name}";
         if (catalog.Shapes.FindMisreading(receiver.Effect, parsed) is { } why) throw new ActorDefinitionException(why);
         return receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken);
     }

@@ -21,6 +21,9 @@ internal abstract class NodeMachine : Machine, IDisposable
     private readonly SeededRandom _elections;
     private readonly NodeTelemetry _telemetry;
 
+    /// <summary>The nodes whose addresses the present process has learned.</summary>
+    private readonly HashSet<NodeId> _learned = [];
+
     /// <summary>The reference to the node's actor, as the supervisor gave it last.</summary>
     private IActorRef? _child;
 
@@ -30,8 +33,7 @@ internal abstract class NodeMachine : Machine, IDisposable
         (Group, Host) = (group, host);
         Settings = settings;
         _elections = group.Random($"elections {name}");
-        _telemetry = new NodeTelemetry(
-            new NodeScope(settings.Group, new RaftMember(settings.NodeId, name, number)), group.System.Scheduler);
+        _telemetry = new NodeTelemetry(settings.Group, settings.NodeId, group.System.Scheduler);
         var supervisor = RaftNodeSupervisor.NameOf(settings.Group);
         SupervisorEndpoint = group.Network.Add(this, supervisor, () => Supervisor!);
         NodeEndpoint = group.Network.Add(this, $"{supervisor}/{RaftNodeSupervisor.NodeName}", RunningNode);
@@ -123,6 +125,7 @@ internal abstract class NodeMachine : Machine, IDisposable
     public virtual void OnKilled(string why)
     {
         (Process, Changes, Supervisor, Node, _child) = (null, null, null, null, null);
+        _learned.Clear();
         Disk.Crash();
         Stores?.Crash();
     }
@@ -172,7 +175,7 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     private sealed class Peers(SimulatedGroup group, NodeMachine self, HostProcess process) : IPeers
     {
-        public IEnumerable<NodeId> Known => group.Nodes.Where(n => group.Knows(self, n)).Select(n => n.Settings.NodeId);
+        public IEnumerable<NodeId> Known => group.Nodes.Where(Knows).Select(n => n.Settings.NodeId);
 
         public Discovery Discovery =>
             group.Growth?.DiscoveryOf(self) ?? (group.Nodes.Count > 1 ? Discovery.Open : Discovery.None);
@@ -188,13 +191,13 @@ internal abstract class NodeMachine : Machine, IDisposable
 
         public PeerProofs Proofs { get; } = new();
 
-        public string AddressOf(NodeId node) => group.NodeOf(node).NodeEndpoint.Path.Address.ToString();
+        public string AddressOf(NodeId node) => group.NodeOf(node) is var other && IsListed(other) ? AddressOf(other) : "";
 
-        public string OwnAddress => self.NodeEndpoint.Path.Address.ToString();
+        public string OwnAddress => AddressOf(self);
 
-        /// <summary>A simulated node keeps its address.</summary>
         public void Learn(NodeId node, string address)
         {
+            if (address == AddressOf(group.NodeOf(node))) self._learned.Add(node);
         }
 
         /// <summary>There are no connections in the simulated network.</summary>
@@ -202,8 +205,27 @@ internal abstract class NodeMachine : Machine, IDisposable
         {
         }
 
-        private IActorRef Find(NodeId node, bool isUrgent) => group.NodeOf(node) is var other && group.Knows(self, other)
+        private IActorRef Find(NodeId node, bool isUrgent) => group.NodeOf(node) is var other && Knows(other)
             ? process.Links?.To(other, isUrgent) ?? process.RefTo(other.NodeEndpoint)
             : ActorRefs.Nobody;
+
+        private bool Knows(SimulatedNode other) => group.Knows(self, other) && IsListed(other);
+
+        /// <summary>
+        /// Nobody updates <c>raft.members</c>, so a process knows a later member only once it has learned the address. Groups of
+        /// the catalogue have the addresses of the system group.
+        /// </summary>
+        private bool IsListed(SimulatedNode other)
+        {
+            var (listed, id) = (self.Settings.Members, other.Settings.NodeId);
+            for (var i = 0; i < listed.Count; i++)
+            {
+                if (listed[i].Id == id) return true;
+            }
+
+            return listed.Count == 0 || group.IsOfCatalog || self._learned.Contains(id);
+        }
+
+        private static string AddressOf(NodeMachine machine) => $"{machine.Name}:4053";
     }
 }

@@ -26,6 +26,8 @@ public sealed class TelemetryTests
         });
         listener.Start();
         using var bank = new Bank(group: "measured");
+        using var metrics = new ProcessMetrics();
+        bank.Calls.Publish(metrics);
 
         await bank["ann"].AskAsync(new Deposit(5));
         await bank.BalanceOfAsync("ann");

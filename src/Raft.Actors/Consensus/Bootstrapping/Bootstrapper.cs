@@ -23,6 +23,8 @@ internal sealed class Bootstrapper(
     /// <summary>For how many of its announcements a node without a cluster waits for the others.</summary>
     private const int TimeoutAnnouncements = 6;
 
+    private readonly AddressHints _hints = new(node);
+
     /// <summary>The negotiation of a node without a cluster; null in a journal from before there was one.</summary>
     private BootstrapNegotiation? _negotiation;
 
@@ -92,9 +94,13 @@ internal sealed class Bootstrapper(
     public void AnswerAsMember(BootstrapMessage message)
     {
         if (message is BootstrapPromise { Plan: var plan } && plan.Cluster != state.Cluster && plan.Planner == _negotiation?.Self)
+        {
             TellDropped(plan);
-        else
-            send.WhenDurable(node.Sender, Existence.Of(state));
+            return;
+        }
+
+        var exists = Existence.Of(state);
+        send.WhenDurable(node.Sender, exists with { Addresses = AddressHints.Of(exists.Members, node.Peers) });
     }
 
     public void OnStopping() => pace.End(node.Settings.Group);
@@ -109,7 +115,8 @@ internal sealed class Bootstrapper(
         ? new BootstrapRule(node.Settings.Members.Count, [.. node.Settings.Members.Select(m => m.Id)], isSuccessor)
         : new BootstrapRule(node.Settings.BootstrapExpect, [], isSuccessor);
 
-    private string WaitsForCluster() => $"it has no cluster yet: {WhyNoPlan() ?? _negotiation!.WaitsFor(node.Now)}";
+    private string WaitsForCluster() =>
+        $"it has no cluster yet: {WhyNoPlan() ?? _negotiation!.WaitsFor(node.Now)}{_hints.Missing()}";
 
     private string? WhyNoPlan() =>
         _negotiation is { Plan: null, Existing: null } ? WhyAbandoned() ?? node.Settings.Attached.WhyNoBootstrap() : null;
@@ -154,13 +161,15 @@ internal sealed class Bootstrapper(
 
         // The participants may all be new. Only other nodes can then tell the planner of their cluster.
         NodeId[] asked = negotiation.IsPlanner && node.Settings.Members.Count == 0 ? [.. node.Peers.Known.Except(receivers)] : [];
+        var leader = _hints.TakeLeader();
         journal.WhenDurable(() =>
         {
+            leader?.Tell(presence);
             foreach (var other in others) node.Peers[other].Tell(announcement);
             foreach (var other in asked) node.Peers[other].Tell(presence);
         });
 
-        if (negotiation.News(node.Now) is { } waitsFor)
+        if (negotiation.News(node.Now, _hints.Missing()) is { } waitsFor)
             node.Logger.Info("{Node} has no cluster yet: {Reason}", node.Id, WhyNoPlan() ?? waitsFor);
     }
 
@@ -219,6 +228,7 @@ internal sealed class Bootstrapper(
 
     private void OnClusterExists(ClusterExists cluster)
     {
+        if (!_hints.OnReport(cluster)) return;
         switch (_negotiation!.Record(cluster))
         {
             case Standing.Participant: CompletePlan(); break;
@@ -278,6 +288,7 @@ internal sealed class Bootstrapper(
         }
 
         _negotiation.Record(rpc, node.Now);
+        _hints.OnRpc(rpc);
         var reason = $"{rpc.GetType().Name} from {rpc.From} was refused by {node.Id}: {WaitsForCluster()}.";
         node.Sender.Tell(new RpcRefused(rpc.Cluster, node.Id, Term.Zero, reason) { IsAlone = _negotiation.Expect == 1 });
     }

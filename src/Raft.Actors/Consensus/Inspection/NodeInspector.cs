@@ -107,6 +107,7 @@ internal sealed class NodeInspector(
         state.Role, state.Term, state.CommitIndex, machine.LastApplied, state.Log.LastIndex, journal.Unwritten,
         machine.Unanswered)
     {
+        KnowsLeader = state.Leader is not null,
         StateBytes = machine.Quota.StateBytes,
         LacksSpace = machine.Quota.IsShort,
         FoundTampering = Findings.Count > 0,

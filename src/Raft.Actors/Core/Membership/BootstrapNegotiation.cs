@@ -212,9 +212,11 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     }
 
     /// <summary>What this node waits for, if that changed since the last call; otherwise null.</summary>
-    public string? News(TimeSpan now)
+    /// <param name="now">The time.</param>
+    /// <param name="remark">What the caller adds to it.</param>
+    public string? News(TimeSpan now, string remark)
     {
-        var waitsFor = WaitsFor(now);
+        var waitsFor = WaitsFor(now) + remark;
         if (waitsFor == _told) return null;
         return _told = waitsFor;
     }

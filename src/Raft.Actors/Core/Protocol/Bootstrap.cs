@@ -86,6 +86,11 @@ internal sealed record ClusterExists(ClusterId Cluster, NodeId From, IReadOnlyLi
     /// </summary>
     public ClusterConfiguration? Members { get; init; }
 
+    /// <summary>
+    /// Where the sender reaches each of <see cref="Members"/>, as <c>host:port</c>. It says only whom to ask, and proves nothing.
+    /// </summary>
+    public IReadOnlyList<MemberAddress> Addresses { get; init; } = [];
+
     /// <summary>Whether the sender leads the cluster.</summary>
     public bool IsFromLeader { get; init; }
 
@@ -97,3 +102,8 @@ internal sealed record ClusterExists(ClusterId Cluster, NodeId From, IReadOnlyLi
     /// <summary>See <see cref="JournalStamp.RecoveryNumber"/>.</summary>
     public long RecoveryNumber { get; init; }
 }
+
+/// <summary>The address of a member.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Address">Its Akka.Remote endpoint, as <c>host:port</c>.</param>
+internal sealed record MemberAddress(NodeId Node, string Address);

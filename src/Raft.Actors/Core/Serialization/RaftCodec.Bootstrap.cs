@@ -42,6 +42,7 @@ internal static partial class RaftCodec
         RecoveryNumber = m.RecoveryNumber,
         Voters = { m.Voters.Select(voter => voter.Value) },
         Incarnations = { m.Incarnations.Select(ToProto) },
+        Addresses = { m.Addresses.Select(one => new Member { NodeId = one.Node.Value, Address = one.Address }) },
     };
 
     private static ClusterExists FromProto(ClusterExistsMessage p) =>
@@ -49,6 +50,7 @@ internal static partial class RaftCodec
         {
             Incarnations = Map(p.Incarnations, Incarnation),
             Members = FromProto(p.Members),
+            Addresses = Map(p.Addresses, one => new MemberAddress(new NodeId(one.NodeId), one.Address)),
             IsFromLeader = p.IsFromLeader,
             NameTakenAt = p.NameTakenAt,
             RecoveryNumber = p.RecoveryNumber,

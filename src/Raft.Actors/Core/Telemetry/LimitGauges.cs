@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics.Metrics;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Telemetry;
@@ -13,14 +12,17 @@ internal sealed class LimitGauges
     private ImmutableDictionary<object, Func<IEnumerable<LimitUse>>> _owners =
         ImmutableDictionary<object, Func<IEnumerable<LimitUse>>>.Empty;
 
-    /// <param name="meter">The Meter; null for no metrics.</param>
-    /// <param name="own">Tags of every measurement.</param>
-    public LimitGauges(Meter? meter, params KeyValuePair<string, object?>[] own)
+    /// <summary>Shows the limits as metrics. Groups that share a series show the fullest of them.</summary>
+    /// <param name="source">The owner's part of the metrics.</param>
+    /// <param name="own">Labels of every measurement.</param>
+    public LimitGauges Publish(MetricSource source, Series own)
     {
-        IEnumerable<Measurement<long>> Measure(Func<LimitUse, long> value) =>
-            Fullest(All).Select(limit => new Measurement<long>(value(limit), [.. own, new("raft.limit", limit.Name)]));
-        meter?.CreateObservableGauge("raft.limit.used", () => Measure(limit => limit.Used), null, "The used part of a limit.");
-        meter?.CreateObservableGauge("raft.limit.max", () => Measure(limit => limit.Max), null, "The use at which it is full.");
+        void Observe(string name, string description, Func<LimitUse, long> value) => source.Join(
+            source.Process.Observable(name, unit: null, description, Combined.HighestGauge, family: "raft.limit"),
+            () => Fullest(All).Select(one => new Reading(value(one), own.With("raft.limit", one.Name)) { Rank = one.Share }));
+        Observe("raft.limit.used", "The used part of a limit.", limit => limit.Used);
+        Observe("raft.limit.max", "The use at which it is full.", limit => limit.Max);
+        return this;
     }
 
     public IEnumerable<LimitUse> All =>

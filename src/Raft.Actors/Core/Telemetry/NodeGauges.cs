@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
@@ -10,48 +9,49 @@ namespace Raft.Actors.Telemetry;
 /// </summary>
 internal sealed class NodeGauges
 {
-    private readonly KeyValuePair<string, object?>[] _own;
+    private readonly MetricSource _source;
+    private readonly Series _own;
     private NodeReading? _node;
-    private readonly ObservableGauge<long> _role;
+    private readonly SharedObservable _role;
     private LeaderReading? _leader;
     private IStateMachineAlarms? _alarms;
     private ILeaseCounts? _leases;
 
-    /// <param name="meter">The node's Meter.</param>
-    /// <param name="own">Tags of every measurement.</param>
-    public NodeGauges(Meter meter, params KeyValuePair<string, object?>[] own)
+    /// <param name="source">The node's part of the metrics.</param>
+    /// <param name="own">Labels of every measurement.</param>
+    public NodeGauges(MetricSource source, Series own)
     {
-        _own = own;
-        _role = Observe(meter, "raft.role", null, "0 follower, 1 candidate, 2 leader.", node => (long)node.Role);
-        Observe(meter, "raft.term", "{term}", "The node's current term.", node => node.Term.Value);
-        Observe(meter, "raft.commit.index", "{entry}", "Last index known to be committed.", n => n.CommitIndex.Value);
-        Observe(meter, "raft.applied.index", "{entry}", "Last index that the state machine applied.", n => n.LastApplied.Value);
-        Observe(meter, "raft.log.last_index", "{entry}", "Index of the last entry in its log.", n => n.LastIndex.Value);
-        Observe(meter, "raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
-        Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
-        Observe(meter, "raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
-        Observe(meter, "raft.alarm.leader_work", null, "1 while work for the leader fails.", n => n.Jobs?.Alarm is null ? 0 : 1);
-        Observe(meter, "raft.alarm.apply", null, "1 while the state machine hangs.", _ => Alarms?.IsStuck == true ? 1 : 0);
-        Observe(meter, "raft.alarm.divergence", null, "1 while replicas differ.", _ => Alarms?.Differing.Any() == true ? 1 : 0);
-        meter.CreateObservableGauge(
-            "raft.divergence.index", ReadDifferences, "{entry}", "Index at which the peer's replica was first seen to differ.");
-        meter.CreateObservableGauge(
-            "raft.queue.length", ReadQueues, "{item}", "Items waiting in the node, by queue, and appends in flight by peer.");
-        meter.CreateObservableGauge(
-            "raft.peer.lag", () => PerPeer(peer => peer.Lag), "{entry}", "Entries of the leader's log that the peer lacks.");
-        meter.CreateObservableGauge(
+        (_source, _own) = (source, own);
+        _role = Observe("raft.role", null, "0 follower, 1 candidate, 2 leader.", node => (long)node.Role);
+        Observe("raft.term", "{term}", "The node's current term.", node => node.Term.Value);
+        Observe("raft.commit.index", "{entry}", "Last index known to be committed.", n => n.CommitIndex.Value);
+        Observe("raft.applied.index", "{entry}", "Last index that the state machine applied.", n => n.LastApplied.Value);
+        Observe("raft.log.last_index", "{entry}", "Index of the last entry in its log.", n => n.LastIndex.Value);
+        Observe("raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
+        Observe("raft.alarm.no_leader", null, "1 while the node knows no leader.", n => n.KnowsLeader ? 0 : 1);
+        Observe("raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
+        Observe("raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
+        Observe("raft.alarm.leader_work", null, "1 while work for the leader fails.", n => n.Jobs?.Alarm is null ? 0 : 1);
+        Observe("raft.alarm.apply", null, "1 while the state machine hangs.", _ => Alarms?.IsStuck == true ? 1 : 0);
+        Observe("raft.alarm.divergence", null, "1 while replicas differ.", _ => Alarms?.Differing.Any() == true ? 1 : 0);
+        source.Gauge(
+            "raft.divergence.index", "{entry}", "Index at which the peer's replica was first seen to differ.", ReadDifferences);
+        source.Gauge(
+            "raft.queue.length", "{item}", "Items waiting in the node, by queue, and appends in flight by peer.", ReadQueues);
+        source.Gauge(
+            "raft.peer.lag", "{entry}", "Entries of the leader's log that the peer lacks.", () => PerPeer(own, peer => peer.Lag));
+        source.Gauge(
             "raft.peer.stalled",
-            () => PerPeer(peer => (long)Stalled(peer).TotalSeconds),
             "s",
-            "How long the peer has lacked committed entries without receiving any, whether it answers or not.");
-        meter.CreateObservableGauge("raft.backup.age", ReadBackupAge, "s", "Age of the last point that can be restored.");
-        meter.CreateObservableGauge("raft.backup.alarm", ReadBackupAlarm, null, "1 if the backups fail, or would fail later.");
-        meter.CreateObservableGauge("raft.leases", () => OfLeases(all => all.Leases), "{lease}", "Leases of the store.");
-        meter.CreateObservableCounter(
-            "raft.leases.expired", () => OfLeases(all => all.Expired), "{lease}", "Expiries that the node has applied.");
-        meter.CreateObservableGauge("raft.locks", () => OfLeases(all => all.Locks), "{lock}", "Locks that are held.");
-        meter.CreateObservableGauge(
-            "raft.locks.waiters", () => OfLeases(all => all.Waiters), "{waiter}", "Contenders that wait for a lock.");
+            "How long the peer has lacked committed entries without receiving any, whether it answers or not.",
+            () => PerPeer(own, peer => (long)Stalled(peer).TotalSeconds));
+        source.Gauge("raft.backup.age", "s", "Age of the last point that can be restored.", ReadBackupAge);
+        source.Gauge("raft.backup.alarm", null, "1 if the backups fail, or would fail later.", ReadBackupAlarm);
+        source.Gauge("raft.leases", "{lease}", "Leases of the store.", () => OfLeases(all => all.Leases));
+        source.Counter(
+            "raft.leases.expired", "{lease}", "Expiries that the node has applied.", () => OfLeases(all => all.Expired));
+        source.Gauge("raft.locks", "{lock}", "Locks that are held.", () => OfLeases(all => all.Locks));
+        source.Gauge("raft.locks.waiters", "{waiter}", "Contenders that wait for a lock.", () => OfLeases(all => all.Waiters));
     }
 
     /// <summary>Whether anything listens.</summary>
@@ -96,27 +96,22 @@ internal sealed class NodeGauges
     private TimeSpan Stalled(PeerReading peer) =>
         peer.Lag > 0 && Volatile.Read(ref _leader)?.Hibernated is { } elapsed ? peer.Stalled + elapsed() : peer.Stalled;
 
-    private ObservableGauge<long> Observe(
-        Meter meter, string name, string? unit, string description, Func<NodeReading, long> value) =>
-        meter.CreateObservableGauge(
-            name,
-            () => Volatile.Read(ref _node) is { } node ? new Measurement<long>[] { new(value(node), _own) } : [],
-            unit,
-            description);
+    private SharedObservable Observe(string name, string? unit, string description, Func<NodeReading, long> value) =>
+        _source.Gauge(name, unit, description, () => Volatile.Read(ref _node) is { } node ? [new(value(node), _own)] : []);
 
-    private IEnumerable<Measurement<long>> OfLeases(Func<ILeaseCounts, long> value) =>
+    private IEnumerable<Reading> OfLeases(Func<ILeaseCounts, long> value) =>
         Volatile.Read(ref _node) is not null && Volatile.Read(ref _leases) is { } leases ? [new(value(leases), _own)] : [];
 
-    private IEnumerable<Measurement<long>> ReadBackupAge() =>
+    private IEnumerable<Reading> ReadBackupAge() =>
         Volatile.Read(ref _node)?.BackupAge is { } age ? [new((long)age().TotalSeconds, _own)] : [];
 
-    private IEnumerable<Measurement<long>> ReadBackupAlarm() =>
+    private IEnumerable<Reading> ReadBackupAlarm() =>
         Volatile.Read(ref _node) is { BackupAge: not null } node ? [new(node.HasBackupAlarm ? 1 : 0, _own)] : [];
 
-    private IEnumerable<Measurement<long>> ReadQueues()
+    private IEnumerable<Reading> ReadQueues()
     {
         if (Volatile.Read(ref _node) is not { } node) return [];
-        var own = new List<Measurement<long>>
+        var own = new List<Reading>
         {
             Queue("unwritten", node.Unwritten),
             Queue("unapplied", node.CommitIndex.Value - node.LastApplied.Value),
@@ -126,22 +121,21 @@ internal sealed class NodeGauges
         {
             own.Add(Queue("proposals", leader.Proposals));
             own.Add(Queue("reads", leader.Reads));
-            own.AddRange(PerPeer(peer => peer.Inflight, new KeyValuePair<string, object?>("raft.queue", "inflight")));
+            own.AddRange(PerPeer(_own.With("raft.queue", "inflight"), peer => peer.Inflight));
         }
 
         return own;
     }
 
-    private IEnumerable<Measurement<long>> ReadDifferences() =>
+    private IEnumerable<Reading> ReadDifferences() =>
         from found in (Volatile.Read(ref _node) is null ? null : Alarms?.Differing) ?? []
-        select new Measurement<long>(found.Index.Value, [.. _own, new(RaftTelemetry.PeerTag, found.Node.Value)]);
+        select new Reading(found.Index.Value, _own.With(RaftTelemetry.PeerTag, found.Node.Value));
 
-    private Measurement<long> Queue(string name, long length) => new(length, [.. _own, new("raft.queue", name)]);
+    private Reading Queue(string name, long length) => new(length, _own.With("raft.queue", name));
 
-    private IEnumerable<Measurement<long>> PerPeer(
-        Func<PeerReading, long> value, params KeyValuePair<string, object?>[] tags) =>
+    private IEnumerable<Reading> PerPeer(Series series, Func<PeerReading, long> value) =>
         from peer in Volatile.Read(ref _leader)?.Peers ?? []
-        select new Measurement<long>(value(peer), [.. _own, .. tags, new(RaftTelemetry.PeerTag, peer.Peer.Value)]);
+        select new Reading(value(peer), series.With(RaftTelemetry.PeerTag, peer.Peer.Value));
 }
 
 /// <summary>A node's state at one moment.</summary>
@@ -155,6 +149,8 @@ internal sealed class NodeGauges
 internal sealed record NodeReading(
     RaftRole Role, Term Term, LogIndex CommitIndex, LogIndex LastApplied, LogIndex LastIndex, long Unwritten, int Queries)
 {
+    public bool KnowsLeader { get; init; }
+
     /// <summary>The size of its state.</summary>
     public long StateBytes { get; init; }
 

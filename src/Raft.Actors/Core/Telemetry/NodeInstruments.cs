@@ -3,11 +3,11 @@ using System.Diagnostics.Metrics;
 namespace Raft.Actors.Telemetry;
 
 /// <summary>
-/// The counters and histograms of one node; <see cref="NodeGauges"/> has the gauges. Names and units follow OpenTelemetry's
-/// conventions: seconds, bytes, and counted things in braces.
+/// The histograms in which a node records; <see cref="NodeGauges"/> and <see cref="NodeCounters"/> have the other instruments.
+/// Names and units follow OpenTelemetry's conventions: seconds, bytes, and counted things in braces.
 /// </summary>
-/// <param name="meter">The node's Meter.</param>
-internal sealed class NodeInstruments(Meter meter)
+/// <param name="process">The metrics of its process.</param>
+internal sealed class NodeInstruments(ProcessMetrics process)
 {
     /// <summary>The buckets of all durations.</summary>
     public static readonly InstrumentAdvice<double> Durations = new()
@@ -26,45 +26,33 @@ internal sealed class NodeInstruments(Meter meter)
         HistogramBucketBoundaries = [64, 256, 1 << 10, 1 << 12, 1 << 14, 1 << 16, 1 << 18, 1 << 20, 1 << 22, 1 << 24],
     };
 
-    public Counter<long> Elections { get; } =
-        meter.CreateCounter<long>("raft.elections", "{election}", "Elections in which the node was a candidate, by outcome.");
+    public SharedHistogram<double> CommitDuration { get; } =
+        Duration(process, "raft.commit.duration", "From accepting a command to its commit, on the leader.");
 
-    public Counter<long> Reads { get; } =
-        meter.CreateCounter<long>("raft.reads", "{read}", "Queries that were sent to the node's state machine.");
+    public SharedHistogram<double> ApplyDuration { get; } =
+        Duration(process, "raft.apply.duration", "From the commit of a batch of entries until the state machine has applied it.");
 
-    public Counter<long> Refusals { get; } = meter.CreateCounter<long>(
-        "raft.proposals.refused", "{proposal}", "Commands that the leader refused, by reason.");
+    public SharedHistogram<double> WriteDuration { get; } =
+        Duration(process, "raft.journal.write.duration", "Duration of a write to the journal.");
 
-    public Histogram<double> CommitDuration { get; } =
-        Duration(meter, "raft.commit.duration", "From accepting a command to its commit, on the leader.");
+    public SharedHistogram<long> WriteEntries { get; } =
+        process.Histogram("raft.journal.write.entries", "{entry}", "Log entries in a write to the journal.", Counts);
 
-    public Histogram<double> ApplyDuration { get; } =
-        Duration(meter, "raft.apply.duration", "From the commit of a batch of entries until the state machine has applied it.");
+    public SharedHistogram<long> WriteSize { get; } =
+        process.Histogram("raft.journal.write.size", "By", "Encoded size of log entries in a journal write.", Sizes);
 
-    public Histogram<double> WriteDuration { get; } =
-        Duration(meter, "raft.journal.write.duration", "Duration of a write to the journal.");
+    public SharedHistogram<double> RoundTrip { get; } = Duration(
+        process, "raft.append.round_trip", "From sending AppendEntries to the follower's answer; its entries are on disk then.");
 
-    public Histogram<long> WriteEntries { get; } =
-        meter.CreateHistogram("raft.journal.write.entries", "{entry}", "Log entries in a write to the journal.", null, Counts);
+    public SharedHistogram<long> AppendEntries { get; } =
+        process.Histogram("raft.append.entries", "{entry}", "Log entries in a non-empty AppendEntries.", Counts);
 
-    public Histogram<long> WriteSize { get; } =
-        meter.CreateHistogram("raft.journal.write.size", "By", "Encoded size of log entries in a journal write.", null, Sizes);
+    public SharedHistogram<double> SnapshotDuration { get; } =
+        Duration(process, "raft.snapshot.duration", "Duration of a step of handling a snapshot, by step.");
 
-    public Histogram<double> RoundTrip { get; } = Duration(
-        meter, "raft.append.round_trip", "From sending AppendEntries to the follower's answer; its entries are on disk then.");
+    public SharedHistogram<long> SnapshotSize { get; } =
+        process.Histogram("raft.snapshot.size", "By", "Size of a snapshot that was taken or installed.", Sizes);
 
-    public Histogram<long> AppendEntries { get; } =
-        meter.CreateHistogram("raft.append.entries", "{entry}", "Log entries in a non-empty AppendEntries.", null, Counts);
-
-    public Histogram<double> SnapshotDuration { get; } =
-        Duration(meter, "raft.snapshot.duration", "Duration of a step of handling a snapshot, by step.");
-
-    public Histogram<long> SnapshotSize { get; } =
-        meter.CreateHistogram("raft.snapshot.size", "By", "Size of a snapshot that was taken or installed.", null, Sizes);
-
-    public Counter<long> SnapshotFailures { get; } = meter.CreateCounter<long>(
-        "raft.snapshot.failures", "{snapshot}", "Snapshots that the state machine failed to write.");
-
-    private static Histogram<double> Duration(Meter meter, string name, string description) =>
-        meter.CreateHistogram(name, "s", description, null, Durations);
+    private static SharedHistogram<double> Duration(ProcessMetrics process, string name, string description) =>
+        process.Histogram(name, "s", description, Durations);
 }

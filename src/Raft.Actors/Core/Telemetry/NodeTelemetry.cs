@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Events;
 using Raft.Actors.Protocol;
@@ -15,26 +14,27 @@ internal sealed class NodeTelemetry : IDisposable
 {
     private readonly ITimeProvider _clock;
     private readonly NodeInstruments _instruments;
-    private readonly KeyValuePair<string, object?> _group;
-    private readonly KeyValuePair<string, object?> _node;
+    private readonly MetricSource _source;
+    private readonly NodeCounters _counters;
+    private readonly Series _own;
     private TimeSpan? _writeBegan;
 
-    /// <param name="scope">The Meter's scope.</param>
+    /// <param name="group">The Raft group.</param>
+    /// <param name="node">The node.</param>
     /// <param name="clock">The ActorSystem's scheduler.</param>
-    public NodeTelemetry(NodeScope scope, ITimeProvider clock)
+    /// <param name="process">The metrics of its process; null for none.</param>
+    public NodeTelemetry(GroupId group, NodeId node, ITimeProvider clock, ProcessMetrics? process = null)
     {
-        _clock = clock;
-        _group = new(RaftTelemetry.GroupTag, scope.Group.Value);
-        _node = new(RaftTelemetry.NodeTag, scope.Node.Id.Value);
-        Meter = new Meter(new MeterOptions(RaftTelemetry.Name) { Scope = scope });
-        _instruments = new NodeInstruments(Meter);
-        Gauges = new NodeGauges(Meter, _group, _node);
-        Limits = new LimitGauges(Meter, _group, _node);
+        (_clock, _own, _source) = (clock, new Series(group.Value, node.Value), new MetricSource(process ?? ProcessMetrics.None));
+        _instruments = new NodeInstruments(_source.Process);
+        _counters = new NodeCounters(_source, _own);
+        Gauges = new NodeGauges(_source, _own);
+        Limits = new LimitGauges().Publish(_source, _own);
         Journal = new JournalSpans(this);
     }
 
-    /// <summary>The node's own Meter.</summary>
-    public Meter Meter { get; }
+    /// <summary>Tells the time from accepting a command to its commit, on the leader's thread.</summary>
+    public event Action<TimeSpan>? CommitMeasured;
 
     public NodeGauges Gauges { get; }
 
@@ -45,11 +45,17 @@ internal sealed class NodeTelemetry : IDisposable
     /// <summary>Starts a span of this node.</summary>
     /// <returns>Null if nothing listens, or the trace is not sampled.</returns>
     public Activity? Span(string name, ActivityKind kind, ActivityContext parent) =>
-        Spans.Start(name, kind, parent)?.SetTag(_group.Key, _group.Value).SetTag(_node.Key, _node.Value);
+        Spans.Start(name, kind, parent)?.SetTag(RaftTelemetry.GroupTag, _own.Group).SetTag(RaftTelemetry.NodeTag, _own.Node);
 
-    public TimeSpan? CommitBegins() => Begin(_instruments.CommitDuration);
+    public TimeSpan? CommitBegins() => CommitMeasured is null ? Begin(_instruments.CommitDuration) : _clock.HighResMonotonicClock;
 
-    public void Committed(TimeSpan? since) => End(_instruments.CommitDuration, since);
+    public void Committed(TimeSpan? since)
+    {
+        if (since is not { } start) return;
+        var duration = _clock.HighResMonotonicClock - start;
+        _instruments.CommitDuration.Record(duration.TotalSeconds, _own);
+        CommitMeasured?.Invoke(duration);
+    }
 
     public TimeSpan? ApplyBegins() => Begin(_instruments.ApplyDuration);
 
@@ -61,46 +67,47 @@ internal sealed class NodeTelemetry : IDisposable
     /// <param name="since">When the message was sent.</param>
     /// <param name="kind"><c>entries</c> or <c>heartbeat</c>.</param>
     public void RoundTripEnds(NodeId peer, TimeSpan since, string kind) =>
-        _instruments.RoundTrip.Record(SecondsSince(since), [_group, _node, Peer(peer), new("raft.append.kind", kind)]);
+        _instruments.RoundTrip.Record(SecondsSince(since), Of(peer).With("raft.append.kind", kind));
 
-    public void EntriesSent(NodeId peer, int count) => _instruments.AppendEntries.Record(count, _group, _node, Peer(peer));
+    public void EntriesSent(NodeId peer, int count)
+    {
+        if (_instruments.AppendEntries.Enabled) _instruments.AppendEntries.Record(count, Of(peer));
+    }
 
-    public void ElectionOver(Election outcome) =>
-        _instruments.Elections.Add(1, _group, _node, new("raft.outcome", outcome.ToString().ToLowerInvariant()));
+    public void ElectionOver(Election outcome) => _counters.OnElection(outcome);
 
-    public void ReadsAccepted(int count) => _instruments.Reads.Add(count, _group, _node);
+    public void ReadsAccepted(int count) => _counters.OnReads(count);
 
-    /// <param name="reason"><c>overloaded</c> or <c>invalid</c>.</param>
-    public void Refused(string reason) => _instruments.Refusals.Add(1, _group, _node, new("raft.reason", reason));
+    /// <param name="reason">One of those that <see cref="NodeCounters"/> lists.</param>
+    public void Refused(string reason) => _counters.OnRefused(reason);
 
     /// <param name="renewals">How often the connection to each peer was renewed; called when a reader collects.</param>
-    public void ObserveLinks(Func<IEnumerable<KeyValuePair<NodeId, long>>> renewals) => Meter.CreateObservableCounter(
-        "raft.link.renewals",
-        () => renewals().Select(peer => new Measurement<long>(peer.Value, [_group, _node, Peer(peer.Key)])),
-        "{renewal}",
-        "Renewals of a connection to a peer that was open although no message got through.");
+    public void ObserveLinks(Func<IEnumerable<KeyValuePair<NodeId, long>>> renewals) => _source.Join(
+        _source.Process.Observable(
+            "raft.link.renewals",
+            "{renewal}",
+            "Renewals of a connection to a peer that was open although no message got through.",
+            Combined.HighestCounter),
+        () => renewals().Select(peer => new Reading(peer.Value, Of(peer.Key))));
 
     /// <param name="open">The number of open watches; called when a reader collects, like the next one.</param>
     /// <param name="gone">The number of watches that ended because changes were gone.</param>
     public void ObserveWatches(Func<int> open, Func<long> gone)
     {
-        Meter.CreateObservableGauge(
-            "raft.watches", () => new Measurement<int>(open(), _group, _node), "{watch}", "Open watches of changes.");
-        Meter.CreateObservableCounter(
+        _source.Gauge("raft.watches", "{watch}", "Open watches of changes.", () => [new(open(), _own)]);
+        _source.Counter(
             "raft.watches.dropped",
-            () => new Measurement<long>(gone(), _group, _node),
             "{watch}",
-            "Watches that ended because the node no longer had the next change: they were too slow, or began too early.");
+            "Watches that ended because the node no longer had the next change: they were too slow, or began too early.",
+            () => [new(gone(), _own)]);
     }
 
     /// <summary>Reports what is wrong with the journal, which the groups of a process share.</summary>
     public void ObserveJournal(Func<string?> damage, Func<string?> whyReadOnly)
     {
-        Measurement<int> Is(string? problem) => new(problem is null ? 0 : 1, _group, _node);
-        Meter.CreateObservableGauge(
-            "raft.journal.damaged", () => Is(damage()), description: "1 while the journal is known to be damaged");
-        Meter.CreateObservableGauge(
-            "raft.journal.read_only", () => Is(whyReadOnly()), description: "1 while the disk accepts no commands");
+        Reading[] Is(string? problem) => [new(problem is null ? 0 : 1, _own)];
+        _source.Gauge("raft.journal.damaged", null, "1 while the journal is known to be damaged", () => Is(damage()));
+        _source.Gauge("raft.journal.read_only", null, "1 while the disk accepts no commands", () => Is(whyReadOnly()));
     }
 
     public void WriteBegins(IReadOnlyList<RaftEvent> events)
@@ -109,8 +116,8 @@ internal sealed class NodeTelemetry : IDisposable
         _writeBegan = Begin(_instruments.WriteDuration);
         if (!_instruments.WriteEntries.Enabled && !_instruments.WriteSize.Enabled) return;
         var appended = events.OfType<EntriesAppended>().SelectMany(e => e.Entries).ToArray();
-        _instruments.WriteEntries.Record(appended.Length, _group, _node);
-        _instruments.WriteSize.Record(appended.Sum(e => (long)e.EncodedBytes), _group, _node);
+        _instruments.WriteEntries.Record(appended.Length, _own);
+        _instruments.WriteSize.Record(appended.Sum(e => (long)e.EncodedBytes), _own);
     }
 
     public void WriteEnds()
@@ -134,25 +141,25 @@ internal sealed class NodeTelemetry : IDisposable
     public void SnapshotEnds(string step, TimeSpan? since)
     {
         if (since is { } start)
-            _instruments.SnapshotDuration.Record(SecondsSince(start), _group, _node, new("raft.snapshot.step", step));
+            _instruments.SnapshotDuration.Record(SecondsSince(start), _own.With("raft.snapshot.step", step));
     }
 
-    public void SnapshotSize(long bytes) => _instruments.SnapshotSize.Record(bytes, _group, _node);
+    public void SnapshotSize(long bytes) => _instruments.SnapshotSize.Record(bytes, _own);
 
-    public void SnapshotFailed() => _instruments.SnapshotFailures.Add(1, _group, _node);
+    public void SnapshotFailed() => _counters.OnSnapshotFailed();
 
-    /// <summary>Disposes of the Meter, so listeners drop it.</summary>
-    public void Dispose() => Meter.Dispose();
+    /// <summary>Ends the node's gauges and counters.</summary>
+    public void Dispose() => _source.Dispose();
 
     /// <returns>Null if nothing listens.</returns>
-    private TimeSpan? Begin(Instrument instrument) => instrument.Enabled ? _clock.HighResMonotonicClock : null;
+    private TimeSpan? Begin(SharedHistogram<double> duration) => duration.Enabled ? _clock.HighResMonotonicClock : null;
 
-    private void End(Histogram<double> duration, TimeSpan? since)
+    private void End(SharedHistogram<double> duration, TimeSpan? since)
     {
-        if (since is { } start) duration.Record(SecondsSince(start), _group, _node);
+        if (since is { } start) duration.Record(SecondsSince(start), _own);
     }
 
     private double SecondsSince(TimeSpan start) => (_clock.HighResMonotonicClock - start).TotalSeconds;
 
-    private static KeyValuePair<string, object?> Peer(NodeId peer) => new(RaftTelemetry.PeerTag, peer.Value);
+    private Series Of(NodeId peer) => _own.With(RaftTelemetry.PeerTag, peer.Value);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
@@ -9,24 +8,29 @@ namespace Raft.Actors.Telemetry;
 internal sealed class ProcessLimits : IExtension
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<Meter, LimitGauges> _gauges = [];
+    private readonly Dictionary<Series, LimitGauges> _gauges = [];
+    private readonly ActorSystem _system;
 
-    /// <summary>The limits of its clients and its heap. These have no Meter, so the first one reports them.</summary>
-    public LimitGauges Clients { get; } = new(meter: null);
-
-    private ProcessLimits() => Clients.Add(HeapBudget.OfProcess, () => HeapBudget.OfProcess.Limits);
-
-    public static ProcessLimits Of(ActorSystem system) => system.GetOrAdd(_ => new ProcessLimits());
-
-    /// <summary>Returns the limits that a Meter reports.</summary>
-    /// <param name="meter">The Meter.</param>
-    /// <param name="node">The name of the process's nodes; null for a gateway.</param>
-    public LimitGauges GaugesOf(Meter meter, NodeId? node)
+    private ProcessLimits(ActorSystem system)
     {
-        KeyValuePair<string, object?>[] tags = node is { } id ? [new(RaftTelemetry.NodeTag, id.Value)] : [];
+        _system = system;
+        Clients.Add(HeapBudget.OfProcess, () => HeapBudget.OfProcess.Limits);
+    }
+
+    /// <summary>The limits of its clients and its heap. These know no node's name, so the first one reports them.</summary>
+    public LimitGauges Clients { get; } = new();
+
+    public static ProcessLimits Of(ActorSystem system) => system.GetOrAdd(own => new ProcessLimits(own));
+
+    /// <summary>Returns the limits that the metrics show under a name, for as long as the process runs.</summary>
+    /// <param name="node">The name of the process's nodes; null for a gateway.</param>
+    public LimitGauges GaugesOf(NodeId? node)
+    {
+        var own = new Series(Group: null, node?.Value);
         lock (_lock)
         {
-            if (!_gauges.TryGetValue(meter, out var gauges)) _gauges[meter] = gauges = new LimitGauges(meter, tags);
+            if (!_gauges.TryGetValue(own, out var gauges))
+                _gauges[own] = gauges = new LimitGauges().Publish(new MetricSource(ProcessMetrics.Of(_system)), own);
             if (_gauges.Count == 1) gauges.Add(Clients, () => Clients.All);
             return gauges;
         }

@@ -6,7 +6,7 @@ namespace Raft.Actors.Telemetry;
 /// </summary>
 internal static class RaftTelemetry
 {
-    /// <summary>The name of the ActivitySource and of the Meters; each node in the process has its own Meter.</summary>
+    /// <summary>The name of the ActivitySource and of the Meter.</summary>
     public const string Name = "Raft.Akka";
 
     /// <summary>Tag of every measurement and span: the Raft group.</summary>

@@ -1,24 +1,19 @@
-using System.Diagnostics.Metrics;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Monitoring;
 
-/// <summary>Measures the commits of one leader by the histogram <c>raft.commit.duration</c> of the node's Meter.</summary>
+/// <summary>Measures the commits of one leader.</summary>
 internal sealed class CommitMeter : IDisposable
 {
     private readonly DurationHistogram _durations = new();
-    private readonly MeterListener _listener = new();
+    private readonly NodeTelemetry _node;
     private TimeSpan? _drainedAt;
 
-    /// <param name="node">The node's own Meter.</param>
-    public CommitMeter(Meter node)
+    /// <param name="node">The node's telemetry.</param>
+    public CommitMeter(NodeTelemetry node)
     {
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Meter == node && instrument.Name == "raft.commit.duration")
-                listener.EnableMeasurementEvents(instrument);
-        };
-        _listener.SetMeasurementEventCallback<double>((_, seconds, _, _) => _durations.Add(TimeSpan.FromSeconds(seconds)));
-        _listener.Start();
+        _node = node;
+        node.CommitMeasured += _durations.Add;
     }
 
     /// <summary>
@@ -35,5 +30,5 @@ internal sealed class CommitMeter : IDisposable
     }
 
     /// <summary>Stops measuring.</summary>
-    public void Dispose() => _listener.Dispose();
+    public void Dispose() => _node.CommitMeasured -= _durations.Add;
 }

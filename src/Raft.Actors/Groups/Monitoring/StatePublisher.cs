@@ -1,8 +1,8 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Monitoring;
 
@@ -14,8 +14,8 @@ namespace Raft.Actors.Monitoring;
 /// <param name="node">The node actor.</param>
 /// <param name="self">The node's name.</param>
 /// <param name="group">The node's group.</param>
-/// <param name="telemetry">The node's Meter.</param>
-internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId self, GroupId group, Meter telemetry)
+/// <param name="telemetry">The node's telemetry.</param>
+internal sealed class StatePublisher(IActorRef mediator, IActorRef node, NodeId self, GroupId group, NodeTelemetry telemetry)
     : UntypedActor, IWithTimers, IDisposable
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);

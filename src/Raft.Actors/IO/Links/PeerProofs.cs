@@ -1,7 +1,7 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Links;
 
@@ -42,6 +42,6 @@ internal interface IProvingTransport
     /// <summary>Describes the transport for operators.</summary>
     TransportDiagnostics Diagnose();
 
-    /// <summary>Adds its figures to the metrics of a node, unless an earlier node of the process has them.</summary>
-    void Measure(Meter meter, KeyValuePair<string, object?>[] tags);
+    /// <summary>Adds its figures to the metrics of its process, unless they are there.</summary>
+    void Measure(ProcessMetrics metrics, NodeId node);
 }

@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Activations.Handlers;
 
-/// <summary>What flows with the code of a handler: its job, its request context and its span.</summary>
+/// <summary>What flows with the code of a handler: its job, its request context, its span and its log scope.</summary>
 internal static class HandlerAmbience
 {
     private const string SpanName = "raft.actor.handle";
@@ -24,8 +26,19 @@ internal static class HandlerAmbience
         RequestContext.Exchange(RequestValues.Parse(call.Request));
         Activity.Current = Spans.Start(SpanName, ActivityKind.Server, Spans.Context(caller))
             ?? (call.Link.Length > 0 ? Spans.StartLinked(SpanName, Spans.Context(new TraceParent(call.Link))) : null);
-        return Activity.Current?.SetTag("raft.actor.kind", call.Kind).SetTag("raft.actor.message", call.Type);
+        return Activity.Current?.Describe("handle", job.Catalog, call);
     }
+
+    /// <summary>The loggers of one factory share their scopes, so this one reaches those of the application.</summary>
+    public static IDisposable? BeginLogScope(HandlerJob job) => job.Host.Log.BeginScope(
+        new CallLogScope(job.Kind.Name, job.Handler.MethodName, job.Catalog.NamesInTelemetry ? job.Call.Name : null));
+
+    /// <summary>Ends a handler's span. The text of a failure may name actors.</summary>
+    public static void EndSpan(HandlerJob job, Outcome outcome) => Spans.End(
+        job.Span,
+        job.Span is null || outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result ? null
+        : job.Catalog.NamesInTelemetry ? outcome.Refused + outcome.Failed
+        : outcome.OutcomeCase.ToString());
 
     public static void Leave()
     {

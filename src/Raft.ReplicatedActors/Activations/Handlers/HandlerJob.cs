@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Rows;
@@ -239,9 +238,11 @@ internal abstract class HandlerJob(
         if (!IsImport && (MayAwait || RunsOnlyFilters || Trace is not null || HandlerAmbience.IsNeededBy(this)))
             return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
+        IDisposable? logScope = null;
         var outer = RequestContext.Exchange(null);
         try
         {
+            logScope = HandlerAmbience.BeginLogScope(this);
             RunningHandler.Current = this;
             var actor = Activate(ref instance);
             Begin(instance!);
@@ -256,6 +257,7 @@ internal abstract class HandlerJob(
         // What the handler has set must not reach the next one on this thread.
         RequestContext.Exchange(outer);
         RunningHandler.Current = null;
+        logScope?.Dispose();
         Return(handled, instance);
         return null;
     }
@@ -406,9 +408,11 @@ internal abstract class HandlerJob(
     private async Task RunAsync(ActorInstance? instance)
     {
         Handled handled;
+        IDisposable? logScope = null;
         try
         {
             Span = HandlerAmbience.Enter(this, Trace);
+            logScope = HandlerAmbience.BeginLogScope(this);
 
             // What a filter calls around a synchronous handler is a part of its transaction too.
             if (Handler.IsAsynchronous || (Transaction is not null && !scheduler.Host.Filters.IsEmpty))
@@ -428,8 +432,8 @@ internal abstract class HandlerJob(
 
         // The actor's next handler may start from here.
         HandlerAmbience.Leave();
-        var isDone = handled.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
-        Spans.End(Span, isDone ? null : handled.Outcome.Refused + handled.Outcome.Failed);
+        logScope?.Dispose();
+        HandlerAmbience.EndSpan(this, handled.Outcome);
         Return(handled, instance);
     }
 

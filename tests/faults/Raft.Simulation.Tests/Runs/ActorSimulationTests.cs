@@ -16,7 +16,7 @@ public sealed class ActorSimulationTests
     {
         var simulator = new Simulator(Accounts.Simulation.ToOptions() with { Nodes = 3, Groups = 1 });
 
-        var run = simulator.Run(seed: 41);
+        var run = simulator.Run(seed: 3);
 
         Assert.Null(run.Violation);
         string[] rules =
@@ -28,7 +28,7 @@ public sealed class ActorSimulationTests
             "parked messages stay", "messages arrive as they were sent", "queries change nothing", "no state is misread",
         ];
         Assert.All(rules, rule => Assert.True(run.Checks[rule] > 0, rule));
-        Assert.Equal(run.TraceHash, simulator.Run(seed: 41).TraceHash);
+        Assert.Equal(run.TraceHash, simulator.Run(seed: 3).TraceHash);
     }
 
     [Fact]

@@ -70,6 +70,28 @@ public sealed class MembersAndFaultsTests
         cluster.ExpectApplied("n1 n2 n3", "a");
     }
 
+    [Theory]
+    [InlineData(1, "n1 n3 n4")]
+    [InlineData(2, "n1 n4 n5")]
+    public void A_blank_member_returns_although_its_settings_lack_present_members(int replaced, string members)
+    {
+        using var cluster = new SimulatedCluster(3, options: new() { HasElectionTimers = true, Outsiders = 2 }).Start();
+        cluster.Propose(Led(cluster), "a").ExpectDone();
+        for (var i = 0; i < replaced; i++)
+        {
+            cluster.ChangeMembers("n1", MembersChange.Replace(new NodeId($"n{2 + i}"), new NodeId($"n{4 + i}"))).ExpectDone();
+            cluster.Run(TimeSpan.FromSeconds(5));
+            cluster.Crash($"n{2 + i}");
+        }
+
+        cluster.ExpectMembers(members, members);
+        cluster.LoseFolder("n1");
+        cluster.Start("n1");
+        cluster.Run(TimeSpan.FromSeconds(10));
+
+        cluster.ExpectApplied(members, "a");
+    }
+
     [Fact]
     public void A_removed_leader_hands_over_to_a_follower_that_has_compacted_the_removal()
     {

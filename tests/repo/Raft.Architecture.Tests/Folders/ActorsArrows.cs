@@ -29,7 +29,7 @@ internal static class ActorsArrows
         ("Storage", ["Protocol", "Events"]),
         ("Stores", []),
         ("Signing", ["Protocol", "Log", "Storage"]),
-        ("Links", ["Protocol", "Membership", "Configuration", "Dispatching", "Serialization"]),
+        ("Links", ["Protocol", "Membership", "Configuration", "Dispatching", "Serialization", "Telemetry"]),
         ("Reporting", ["Protocol", "Formatting", "Membership", "Configuration", "Links"]),
 
         // StateMachines

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Raft.Host.Tests.Http;
+using Raft.Host.Tests.Telemetry;
 using Xunit;
 
 namespace Raft.Host.Tests.Dev;
@@ -22,6 +23,13 @@ public sealed class FaultTests(DevNodes nodes) : IClassFixture<DevNodes>
 
         await _nodes.SeesAsync(leader, "before", "crash");
         await _nodes.SeesAsync(leader, "after", "crash");
+
+        // OpenTelemetry exports the streams of the crashed node one last time.
+        var url = $"{_nodes.UrlOf(leader)}/metrics";
+        await _nodes.Http.GetStringAsync(url);
+        var metrics = PrometheusText.Parse(await _nodes.Http.GetStringAsync(url));
+        Assert.Equal(leader, Assert.Single(metrics.Families["raft_role"].Samples).Labels["raft_node"]);
+        Assert.Contains(metrics.With("raft_limit_max", "raft_limit", "watches"), limit => limit.Labels["raft_node"] == leader);
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]

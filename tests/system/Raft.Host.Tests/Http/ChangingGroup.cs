@@ -3,7 +3,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
 namespace Raft.Host.Tests.Http;
@@ -43,7 +42,7 @@ internal sealed class ChangingGroup(RaftGroup group) : IInspectedGroup
 
     public NodeId? Self => group.Self;
 
-    public NodeScope? Scope => group.Scope;
+    public Akka.Actor.Address Scope => group.Scope!;
 
     ChangeLog? IRaftGroup.Changes => group.Changes;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Raft.Actors.Doctor;
+using Raft.Actors.Groups;
 using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
 using Xunit;

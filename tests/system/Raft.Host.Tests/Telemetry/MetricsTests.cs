@@ -16,7 +16,7 @@ namespace Raft.Host.Tests.Telemetry;
 public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
 {
     /// <summary>No node takes a snapshot in these tests.</summary>
-    private const string Snapshots = "raft_snapshot_";
+    private const string SnapshotDuration = "raft_snapshot_duration_seconds", SnapshotSize = "raft_snapshot_size_bytes";
 
     /// <summary>Only services have replicated actors; Raft.ReplicatedActors.Tests has tests of their metrics.</summary>
     private const string Actors = "raft_actor_";
@@ -36,10 +36,10 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
         var metrics = await OfLeaderAsync();
 
         var documented = DocumentRow().Matches(await DocumentAsync("observe.md"))
-            .Where(row => !row.Groups["name"].Value.StartsWith(Snapshots, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Actors, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Certificates, StringComparison.Ordinal))
             .Where(row => row.Groups["name"].Value is not (Divergence or BackupAge or BackupAlarm))
+            .Where(row => row.Groups["name"].Value is not (SnapshotDuration or SnapshotSize))
             .ToDictionary(row => row.Groups["name"].Value, row => row.Groups["kind"].Value);
 
         Assert.NotEmpty(documented);

@@ -1,7 +1,7 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Tests.Fixtures;
 
@@ -16,7 +16,7 @@ internal sealed class FixedProofs(Func<Address, string?> nodeAt) : IProvingTrans
 
     public TransportDiagnostics Diagnose() => new(null, IsExposed: false, 0, 0);
 
-    public void Measure(Meter meter, KeyValuePair<string, object?>[] tags)
+    public void Measure(ProcessMetrics metrics, NodeId node)
     {
         // It counts nothing.
     }

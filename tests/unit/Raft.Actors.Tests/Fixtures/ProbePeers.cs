@@ -9,7 +9,10 @@ namespace Raft.Actors.Tests.Fixtures;
 /// <summary>Peers of a node that are probes.</summary>
 internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes, PeerProofs proofs) : IPeers
 {
-    public IEnumerable<NodeId> Known => probes.Keys;
+    public IEnumerable<NodeId> Known => probes.Keys.Except(Unlisted);
+
+    /// <summary>The nodes whose addresses it has yet to learn.</summary>
+    public ISet<NodeId> Unlisted { get; init; } = new HashSet<NodeId>();
 
     public Discovery Discovery => Discovery.Open;
 
@@ -25,13 +28,11 @@ internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes, 
 
     public PeerReleases? Releases { get; init; }
 
-    public string AddressOf(NodeId node) => $"{node}:1";
+    public string AddressOf(NodeId node) => Unlisted.Contains(node) ? "" : $"{node}:1";
 
     public string OwnAddress => "127.0.0.1:1";
 
-    public void Learn(NodeId node, string address)
-    {
-    }
+    public void Learn(NodeId node, string address) => Unlisted.Remove(node);
 
     public void Heard(NodeId node)
     {

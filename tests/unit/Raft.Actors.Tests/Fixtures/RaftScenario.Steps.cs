@@ -110,7 +110,11 @@ public abstract partial class RaftScenario
         ClusterRecovery? recovery = null)
     {
         var checkedSettings = Settings(members, settings, loss, recovery);
-        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys)) { Releases = Releases };
+        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys))
+        {
+            Releases = Releases,
+            Unlisted = Unlisted,
+        };
         Signals = peers.Signals;
         random ??= new FixedRandom(MiddleDraw);
         var changes = new ChangeLog(checkedSettings.WatchBufferBytes);

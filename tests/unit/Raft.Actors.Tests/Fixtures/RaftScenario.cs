@@ -6,7 +6,6 @@ using Akka.Persistence;
 using Akka.TestKit;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
-using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
@@ -61,8 +60,7 @@ public abstract partial class RaftScenario : PatientTestKit
         _peers = Enumerable.Range(2, 4).Select(i => new NodeId($"n{i}"))
             .ToDictionary(id => id, id => new Peer(this, id, CreateTestProbe(id.Value)));
         Client = NewClient("client");
-        _telemetry = new NodeTelemetry(new NodeScope(new GroupId("default"), new RaftMember(N1, "n1", 4053)), Sys.Scheduler);
-        Sys.RegisterOnTermination(_telemetry.Dispose);
+        _telemetry = new NodeTelemetry(new GroupId("default"), N1, Sys.Scheduler, ProcessMetrics.Of(Sys));
     }
 
     private protected Disk Disk { get; }
@@ -82,8 +80,11 @@ public abstract partial class RaftScenario : PatientTestKit
     /// <summary>What the host says about the node's disk; null while it works.</summary>
     private protected string? WhyReadOnly { get; set; }
 
+    /// <summary>The peers whose addresses the node does not know.</summary>
+    private protected HashSet<NodeId> Unlisted { get; } = [];
+
     /// <summary>The node's metrics.</summary>
-    private protected Meter Meter => _telemetry.Meter;
+    private protected Meter Meter => ProcessMetrics.Of(Sys).Meter;
 
     /// <summary>The commands that the node's state machine applied, as <c>index:command</c>.</summary>
     private protected IReadOnlyList<string> Applied

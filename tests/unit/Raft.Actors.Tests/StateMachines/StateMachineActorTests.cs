@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using Akka.Actor;
 using Raft.Actors.Execution;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
@@ -19,8 +18,7 @@ public sealed class StateMachineActorTests : PatientTestKit
     private readonly ChangeLog _changes = new(maxBytes: 1000);
     private readonly NodeTelemetry _telemetry;
 
-    public StateMachineActorTests() => _telemetry = new NodeTelemetry(
-        new NodeScope(new GroupId("default"), new RaftMember(new NodeId("n1"), "n1", 1)), Sys.Scheduler);
+    public StateMachineActorTests() => _telemetry = new NodeTelemetry(new GroupId("default"), new NodeId("n1"), Sys.Scheduler);
 
     [Fact]
     public void Commands_that_are_applied_between_the_parts_of_a_snapshot_do_not_change_it()

@@ -2,7 +2,6 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.TestKit;
 using Raft.Actors.Execution;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tables;
@@ -25,8 +24,7 @@ public sealed class StateRestoringTests : PatientTestKit
 
     public StateRestoringTests()
     {
-        _telemetry = new NodeTelemetry(
-            new NodeScope(new GroupId("default"), new RaftMember(new NodeId("n1"), "n1", 1)), Sys.Scheduler);
+        _telemetry = new NodeTelemetry(new GroupId("default"), new NodeId("n1"), Sys.Scheduler);
         IgnoreMessages(message => message is not (SnapshotPart or string));
     }
 

@@ -95,6 +95,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     public IActorClient Actors { get; }
 
+    public CallMeter Calls => _meter;
+
     public ActorInspector Inspector { get; }
 
     public ActorStateMachine Machine { get; private set; }

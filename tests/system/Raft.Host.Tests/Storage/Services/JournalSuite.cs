@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Hosting;
@@ -284,8 +283,14 @@ public abstract class JournalSuite : IAsyncLifetime
     {
         var service = await StartAsync("n1", "a", Catalog);
         RaftGroup[] groups = [service.Groups.GetGroup("a"), await service.Groups.CreateAsync("tenant", JournalService.Kind)];
-        var instruments = new ConcurrentQueue<Instrument>();
-        using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Enqueue(instrument) };
+        var measured = new List<object?>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "raft.journal.read_only" && Equals(instrument.Meter.Scope, groups[0].Scope))
+                self.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, _, tags, _) => measured.Add(tags[0].Value));
         listener.Start();
 
         var diagnoses = await Task.WhenAll(groups.Select(group => Eventually.GetAsync(
@@ -293,8 +298,8 @@ public abstract class JournalSuite : IAsyncLifetime
             disk => disk is not { Problem: not null })));
 
         Assert.All(diagnoses, disk => Assert.NotEmpty(disk!.SyncMicroseconds));
-        Assert.All(groups, group => Assert.Contains(
-            instruments, found => ReferenceEquals(found.Meter.Scope, group.Scope) && found.Name == "raft.journal.read_only"));
+        listener.RecordObservableInstruments();
+        Assert.All(groups, group => Assert.Contains(group.Settings.Group.Value, measured));
     }
 
     [JournalFact]

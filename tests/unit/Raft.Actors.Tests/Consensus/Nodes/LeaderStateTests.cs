@@ -1,5 +1,4 @@
 using Raft.Actors.Configuration;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.State;
 using Raft.Actors.Telemetry;
@@ -16,7 +15,7 @@ public sealed class LeaderStateTests
     private static readonly RaftSettings Settings = TestSettings.With("");
 
     private static readonly LeaderTelemetry Telemetry =
-        new(new NodeTelemetry(new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock()));
+        new(new NodeTelemetry(new GroupId("default"), new NodeId("n1"), new StandingClock()));
 
     [Fact]
     public void A_new_leader_expects_its_no_op_after_its_last_entry_and_knows_no_follower_yet__Figure_2()

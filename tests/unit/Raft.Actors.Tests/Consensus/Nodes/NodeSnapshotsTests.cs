@@ -1,7 +1,6 @@
 using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Snapshots;
 using Raft.Actors.StateMachines;
@@ -28,7 +27,7 @@ public sealed class NodeSnapshotsTests
 
     public NodeSnapshotsTests() => _snapshots = new NodeSnapshots(
         Settings,
-        new NodeTelemetry(new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock()),
+        new NodeTelemetry(new GroupId("default"), new NodeId("n1"), new StandingClock()),
         () => _asked++,
         new SnapshotTurn(_turns, new RecordingRef("node"), new FixedRandom(0)),
         new RecordingRef("node"),

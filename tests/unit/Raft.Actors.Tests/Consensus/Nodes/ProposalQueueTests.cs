@@ -1,7 +1,6 @@
 using Akka.Actor;
 using CsCheck;
 using Raft.Actors.Configuration;
-using Raft.Actors.Membership;
 using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
 using Raft.Actors.State;
@@ -24,7 +23,7 @@ public sealed class ProposalQueueTests
         """);
 
     private static readonly LeaderTelemetry Telemetry =
-        new(new NodeTelemetry(new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock()));
+        new(new NodeTelemetry(new GroupId("default"), new NodeId("n1"), new StandingClock()));
 
     private readonly PendingBytes _pending = new(HeapBudget.Ample);
     private readonly RecordingRef _self = new("self");

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Applying;
 using Raft.Actors.Events;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
@@ -26,8 +25,7 @@ public sealed class StateMachineLinkTests
         journal.Append(new EntriesAppended(Logs.Entries(after: 0, 1, 1, 1)));
         journal.Flush();
         owner.FinishWrite();
-        using var telemetry = new NodeTelemetry(
-            new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock());
+        using var telemetry = new NodeTelemetry(new GroupId("default"), new NodeId("n1"), new StandingClock());
         var recovery = new RecoveryLog(new NodeId("n1"), NoLogger.Instance, () => TimeSpan.Zero);
         var link = new StateMachineLink(
             TestSettings.With(""), telemetry, journal, () => new TextMachine(), recovery, new ChangeLog(maxBytes: 1),

@@ -6,13 +6,14 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
-    /// <summary>Puts the histories and the warnings of backups before the earlier samples.</summary>
+    /// <summary>Puts the histories, the warnings of backups and the addresses of members before the earlier samples.</summary>
     private static object[] WithHistories(IReadOnlyList<object> earlier)
     {
         var (status, history) = (earlier.OfType<NodeStatus>().First(), new HistoryName(2, Began: 5));
         var backup = status.Backup! with { Warning = "It is shared." };
         return
         [
+            earlier.OfType<ClusterExists>().First() with { Addresses = [new(N1, "h:1")] },
             new RestoreContinued(new LogIndex(900), new Term(80)),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7) { Origin = new(history, Segment: 4, Date: 9) },
             earlier.OfType<GetCommitPosition>().First() with

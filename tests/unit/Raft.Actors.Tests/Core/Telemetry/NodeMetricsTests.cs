@@ -37,7 +37,7 @@ public sealed class NodeMetricsTests : RaftScenario
     public void An_election_that_is_won_counts_once()
     {
         Leader();
-        Assert.Equal(["1 raft.outcome=won"], _told.Of("raft.elections"));
+        Assert.Equal(["1 raft.outcome=won"], Counted("raft.elections"));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class NodeMetricsTests : RaftScenario
         var term = Campaign();
         N2.Heartbeats(term);
         Settle();
-        Assert.Equal(["1 raft.outcome=lost"], _told.Of("raft.elections"));
+        Assert.Equal(["1 raft.outcome=lost"], Counted("raft.elections"));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class NodeMetricsTests : RaftScenario
         var term = Campaign();
         N2.Heartbeats(term + 1);
         Settle();
-        Assert.Equal(["1 raft.outcome=lost"], _told.Of("raft.elections"));
+        Assert.Equal(["1 raft.outcome=lost"], Counted("raft.elections"));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class NodeMetricsTests : RaftScenario
     {
         Campaign();
         Advance(ElectionTimeout);
-        Assert.Equal(["1 raft.outcome=undecided"], _told.Of("raft.elections"));
+        Assert.Equal(["1 raft.outcome=undecided"], Counted("raft.elections"));
     }
 
     [Fact]
@@ -226,11 +226,12 @@ public sealed class NodeMetricsTests : RaftScenario
     {
         Leader(settings: "raft.max-pending-proposals = 1");
         Client.Proposes("a", "b");
+        var (before, unasked) = (ReadsAfterSettling(), ReadsAfterSettling());
         Tell(new ClientQuery([new Query(1, default), new Query(2, default)], ReadConsistency.Stale), N2.Ref);
-        Settle();
+        var asked = ReadsAfterSettling();
 
-        Assert.Equal(["1 raft.reason=overloaded"], _told.Of("raft.proposals.refused"));
-        Assert.Contains("2", _told.Of("raft.reads"));
+        Assert.Equal(["1 raft.reason=overloaded"], Counted("raft.proposals.refused"));
+        Assert.Equal(2, asked - unasked - (unasked - before));
     }
 
     [Fact]
@@ -241,8 +242,29 @@ public sealed class NodeMetricsTests : RaftScenario
         N3.Sends(TakeSnapshot.Instance);
         N3.Expects<SnapshotRefused>();
 
-        Assert.Equal(["1"], _told.Of("raft.snapshot.failures"));
+        Assert.Equal(["1"], Counted("raft.snapshot.failures"));
     }
+
+    [Fact]
+    public void The_alarm_of_a_node_without_a_leader_ends_when_it_hears_one()
+    {
+        var term = Campaign();
+        Assert.Equal(["1"], _told.Now("raft.alarm.no_leader"));
+
+        N2.Heartbeats(term);
+        Settle();
+
+        Assert.Equal(["0"], _told.Now("raft.alarm.no_leader"));
+    }
+
+    /// <summary>Settling sends queries of its own.</summary>
+    private long ReadsAfterSettling()
+    {
+        Settle();
+        return long.Parse(_told.Now("raft.reads").Single(), provider: null);
+    }
+
+    private IEnumerable<string> Counted(string counter) => _told.Now(counter).Where(series => series[0] != '0');
 
     private long Campaign()
     {

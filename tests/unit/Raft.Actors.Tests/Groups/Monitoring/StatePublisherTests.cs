@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
@@ -7,6 +6,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 using static Raft.Actors.Tests.Monitoring.MonitoringViews;
@@ -24,8 +24,7 @@ public sealed class StatePublisherTests : PatientTestKit
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly Meter _meter = new("test");
-    private readonly Histogram<double> _commits;
+    private readonly NodeTelemetry _telemetry;
     private readonly TestProbe _mediator;
     private readonly TestProbe _node;
     private readonly IActorRef _publisher;
@@ -33,10 +32,10 @@ public sealed class StatePublisherTests : PatientTestKit
     public StatePublisherTests()
         : base(ConfigurationFactory.ParseString(SystemConfig).WithFallback(RaftConfig.Reference))
     {
-        _commits = _meter.CreateHistogram<double>("raft.commit.duration");
+        _telemetry = new NodeTelemetry(Group, N1, Sys.Scheduler);
         _mediator = CreateTestProbe("mediator");
         _node = CreateTestProbe("node");
-        _publisher = Sys.ActorOf(Props.Create(() => new StatePublisher(_mediator, _node, N1, Group, _meter)));
+        _publisher = Sys.ActorOf(Props.Create(() => new StatePublisher(_mediator, _node, N1, Group, _telemetry)));
         _node.ExpectMsg<ListenToRole>();
     }
 
@@ -105,7 +104,7 @@ public sealed class StatePublisherTests : PatientTestKit
         Wanted(isWatched: false);
         Answers(Leads(N1, 7));
         Published<NodeStatus>();
-        for (var i = 0; i < 10; i++) _commits.Record(0.004);
+        for (var i = 0; i < 10; i++) _telemetry.Committed(_telemetry.CommitBegins() - TimeSpan.FromMilliseconds(4));
 
         Pass(Second);
         var activity = Published<LeaderActivity>();
@@ -131,7 +130,7 @@ public sealed class StatePublisherTests : PatientTestKit
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);
-        _meter.Dispose();
+        _telemetry.Dispose();
     }
 
     private void Wanted(bool isWatched)

@@ -54,10 +54,10 @@ public sealed class LinkTests : IAsyncLifetime
     {
         await DeafenAsync(Passive);
         var links = SharedLinks.Of(_one).Peers;
-        using var telemetry = new NodeTelemetry(
-            new NodeScope(new GroupId("default"), MemberOf("n1", _one)), _one.Scheduler);
+        using var metrics = new ProcessMetrics();
+        using var telemetry = new NodeTelemetry(new GroupId("default"), new NodeId("n1"), _one.Scheduler, metrics);
         telemetry.ObserveLinks(() => links.Counts);
-        using var told = new Measurements(telemetry.Meter);
+        using var told = new Measurements(metrics.Meter);
         var warnings = Warnings(_one);
 
         Keep("n1", _one);
