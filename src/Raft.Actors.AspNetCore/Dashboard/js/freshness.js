@@ -13,7 +13,7 @@ const sources = [
   ["locks", /^locks$/, "leader"],
   ["actors", /^kinds\/[^/]+(\/search)?$/, "copy"],
   ["actor-kinds", /^kinds$/, "copy"],
-  ["failed", /^kinds$/, "copy"],
+  ["failed", /^(kinds|messages)$/, "copy"],
   ["groups", /^groups$/],
   ["group-processes", /^groups$/],
   ["placement", /^placement$/],
