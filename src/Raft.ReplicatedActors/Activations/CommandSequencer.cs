@@ -414,6 +414,7 @@ internal sealed class CommandSequencer
 
         if (job.Inner is null) transaction?.End(job);
         Records.Review(job);
+        _scheduler.Count(job);
         if (Rehearses(job)) return;
         job.Timer?.Await(job.Outcome.HasFailed);
         if (job.IsIdleTick)

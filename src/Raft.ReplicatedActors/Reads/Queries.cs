@@ -164,6 +164,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void OnEnded(QueryJob job)
     {
         scheduler.OnEnded(job);
+        scheduler.Count(job);
         OnLeft(job);
         job.Outcome.Position = job.Position.ToMark();
         var isSound = store.Rows.Views.Close(job.Before);

@@ -69,12 +69,16 @@ internal sealed class HandlerScheduler(
         _timer ??= SetTimer();
     }
 
+    /// <summary>Counts a run for operators. A transaction or a record can still fail one whose handler has returned.</summary>
+    public void Count(HandlerJob job)
+    {
+        if (job.StartedAt + job.Duration is { } ended) host.Activity?.Methods.OnEnded(job, ended);
+    }
+
     /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>
     public void OnEnded(HandlerJob job)
     {
-        var now = turns.Now;
-        job.Duration = now - job.StartedAt;
-        host.Activity?.Methods.OnEnded(job, now);
+        job.Duration = turns.Now - job.StartedAt;
         job.ReleaseElements();
         if (!job.IsAbandoned) _running.Remove(job);
     }

@@ -42,6 +42,22 @@ public sealed class MethodFigureTests : WorkerTests
     }
 
     [Fact]
+    public async Task A_transaction_that_fails_after_its_handler_has_returned_counts_as_failed()
+    {
+        var never = new TaskCompletionSource<string>();
+        var call = Get("k/a").AskAsync(new WorkTogether(Script((_, context) =>
+        {
+            var forgotten = context.Get<Worker>("k/b").AskAsync(new Work(Script((_, _) => never.Task)));
+            return Task.FromResult($"{forgotten.IsCompleted}");
+        })));
+
+        var method = Assert.Single(await MethodsAsync(), one => one.Method == "WorkTogether");
+
+        Assert.True(call.IsFaulted);
+        Assert.Equal((0, 1), (method.Done, method.Failed));
+    }
+
+    [Fact]
     public async Task Methods_that_fail_come_first_and_then_the_slowest()
     {
         for (var i = 0; i < 98; i++) Take(TimeSpan.FromMilliseconds(10));

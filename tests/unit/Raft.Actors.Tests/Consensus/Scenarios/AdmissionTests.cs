@@ -149,8 +149,8 @@ public sealed class AdmissionTests : RaftScenario
     {
         var status = Status();
         return (
-            status with { Members = [], Followers = [], Learners = [] },
-            $"{string.Join(' ', LogTerms())}; {string.Join(", ", status.Followers)}",
+            status with { Members = [], Followers = [], Learners = [], CommitDurations = [] },
+            $"{string.Join(' ', LogTerms())}; {string.Join(", ", status.Followers)}; {status.CommitDurations.Sum()}",
             Disk.Writes);
     }
 }

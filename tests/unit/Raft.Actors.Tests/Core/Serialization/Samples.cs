@@ -116,6 +116,7 @@ internal static partial class Samples
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
         new HoldEffects("n1", Milliseconds: 100) { Freezes = true },
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
+        new GetProcessReport(Bytes("?")),
         new GetProcessReport(),
         new ProcessReported(Bytes("{}")),
         new RecoverSystemGroup(new ClusterId("c"), IndexFloor: 7, TermFloor: 8),
