@@ -1,4 +1,3 @@
-using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -94,15 +93,8 @@ public sealed class EditorTests(Dashboard dashboard)
     public async Task A_lost_answer_is_unknown_and_a_repetition_gets_the_answer_of_the_first_write()
     {
         await using var page = await OpenKeyAsync("lost/a", "old");
-        page.Expected = "net::ERR_";
         var answer = page.Page.Locator("#store-answer");
-        static async Task LoseAsync(IRoute route)
-        {
-            await route.FetchAsync();
-            await route.AbortAsync();
-        }
-
-        await page.Page.RouteAsync("**/api/kv/lost*", LoseAsync, new() { Times = 1 });
+        await page.LoseNextAnswerAsync("**/api/kv/lost*");
         await page.Page.FillAsync("#value", "mine");
 
         await page.Button("Save").ClickAsync();
@@ -113,6 +105,47 @@ public sealed class EditorTests(Dashboard dashboard)
         await page.Button("Save").ClickAsync();
         await Expect(answer).ToContainTextAsync("lost/a was written");
         await Expect(page.Page.Locator("#conflict")).ToBeHiddenAsync();
+    }
+
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task A_repeated_deletion_says_that_the_key_was_written_again_since()
+    {
+        await using var page = await OpenKeyAsync("flag/a", "old");
+        var answer = page.Page.Locator("#store-answer");
+        await page.LoseNextAnswerAsync("**/api/kv/flag*");
+        await page.Button("Delete …").ClickAsync();
+        await page.Button("Delete key").ClickAsync();
+        await Expect(answer).ToContainClassAsync("is-unknown");
+        await dashboard.Cluster.PutAsync("flag/a", "again"u8.ToArray());
+
+        await page.Button("Delete …").ClickAsync();
+        await page.Button("Delete key").ClickAsync();
+
+        await Expect(answer).ToHaveTextAsync("flag/a was deleted earlier, and has been written again since.");
+        await Expect(page.Page.Locator("#theirs")).ToHaveTextAsync("again");
+        await page.Button("Delete it anyway").ClickAsync();
+        await Expect(answer).ToHaveTextAsync("flag/a was deleted.");
+    }
+
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task The_editor_shows_a_deletion_while_a_save_is_unknown_and_after_its_repetition()
+    {
+        await using var page = await OpenKeyAsync("unsure/a", "old");
+        var (answer, conflict) = (page.Page.Locator("#store-answer"), page.Page.Locator("#conflict-text:visible"));
+        await page.LoseNextAnswerAsync("**/api/kv/unsure*");
+        await page.Page.FillAsync("#value", "mine");
+        await page.Button("Save").ClickAsync();
+        await Expect(answer).ToContainClassAsync("is-unknown");
+
+        await dashboard.Cluster.DeleteAsync("unsure/a");
+
+        await Expect(conflict).ToContainTextAsync("This key no longer exists");
+        await Expect(answer).ToContainClassAsync("is-unknown");
+        await page.Button("Save").ClickAsync();
+        await Expect(answer).ToContainTextAsync(", and has been deleted since.");
+        await Expect(conflict).ToContainTextAsync("This key no longer exists");
     }
 
     [BrowserFact]
@@ -133,12 +166,19 @@ public sealed class EditorTests(Dashboard dashboard)
         await page.Leader.WaitForAsync();
         await page.Page.FillAsync("#key", "colour");
         await page.Page.FillAsync("#value", "typed");
+        await page.GoToAsync("Keys");
+        await page.Page.ClickAsync("#transaction summary");
+        await page.Button("Add Else operation").ClickAsync();
+        await page.Page.GetByLabel("kind of Else operation 1").SelectOptionAsync("getPrefix");
+        await page.Page.GetByLabel("key of Else operation 1").FillAsync("col");
 
         await RaftProcess.RunAsync(["token", "revoke", "ann"], root);
         await page.Page.FillAsync("#token", (await File.ReadAllTextAsync(data.File("certs/root-token"))).Trim());
         await page.Button("Log in").ClickAsync();
 
         await Expect(page.Page.Locator("#value")).ToHaveValueAsync("typed");
+        await Expect(page.Page.Locator("#transaction input:visible")).ToHaveValueAsync("col");
+        await Expect(page.Page.GetByLabel("kind of Else operation 1")).ToHaveValueAsync("getPrefix");
         await page.Button("Create").ClickAsync();
         await Expect(page.Page.Locator("#store-answer")).ToContainTextAsync("colour was written");
     }

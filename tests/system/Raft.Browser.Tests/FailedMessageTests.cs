@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Raft.ReplicatedActors;
@@ -38,6 +39,21 @@ public sealed class FailedMessageTests(Dashboard dashboard, PrinterService servi
 
         await page.Page.ClickAsync("#resend-parked");
         await service.PrintedAsync("hall", $"{Hostile} two");
+    }
+
+    [BrowserTheory]
+    [Trait(Lane.Name, Lane.Soak)]
+    [InlineData("Asia/Kolkata", @"UTC\+5:30")]
+    [InlineData("Pacific/Honolulu", "UTC-10")]
+    public async Task The_time_of_a_failure_names_its_zone(string zone, string named)
+    {
+        await service.ParkAsync(zone, "one");
+        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/"), new() { TimezoneId = zone });
+
+        await page.Button("Show them").ClickAsync();
+
+        await Expect(page.Page.Locator("#failed-rows tr", new() { HasText = zone }))
+            .ToContainTextAsync(new Regex($@"since \d{{4}}-\d\d-\d\d \d\d:\d\d:\d\d {named},"));
     }
 
     [BrowserFact]

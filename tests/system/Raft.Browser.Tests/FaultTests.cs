@@ -29,7 +29,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
         await Expect(page.Page.Locator($".node.is-leader:not([data-node=\"{leader}\"])")).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#headline")).ToContainTextAsync("2 of 3 nodes take part");
         await Expect(page.Page.Locator(".event.is-leader").First).ToHaveTextAsync(
-            new Regex(@"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}n\d term \d+: \w+ → leader \(2 of 3 votes\)$"));
+            new Regex(@"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} UTC[-+:\d]*n\d term \d+: \w+ → leader \(2 of 3 votes\)$"));
 
         await page.Button("Restart the node").ClickAsync();
         await Expect(page.Card(leader)).ToContainTextAsync("follower");

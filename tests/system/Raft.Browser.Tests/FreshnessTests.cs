@@ -123,23 +123,26 @@ public sealed class FreshnessTests(Dashboard dashboard, ActorService service) : 
     }
 
     [BrowserFact]
-    public async Task A_process_that_was_drained_and_stopped_does_not_count_as_up()
+    public async Task A_process_that_was_drained_and_stopped_does_not_count_as_up_nor_as_missing()
     {
         await using var placed = new PlacedService("zone");
         await placed.StartAsync();
         await placed.Actors.Get<Account>("ann").AskAsync(new Deposit(5));
         await using var page = await dashboard.OpenAsync(placed.Url);
         page.Expected = "Failed to load resource";
-        var state = page.Page.Locator("#processes [data-process=n4] .role");
-        await page.Button("Drain n4 …").ClickAsync();
-        await page.Button("Drain n4").ClickAsync();
+        var state = page.Page.Locator("#processes [data-process=n3] .role");
+        await page.Button("Drain n3 …").ClickAsync();
+        await page.Button("Drain n3").ClickAsync();
         await Expect(state).ToHaveTextAsync("drained");
 
-        await placed.StopLastAsync();
+        await placed.StopAsync("n3");
 
         await Expect(state).ToHaveTextAsync("drained, stopped");
         await Expect(page.Page.Locator("#summary")).ToContainTextAsync("3 of 4 processes are up.");
-        await Expect(page.Page.Locator("#summary .remarks")).ToContainTextAsync("n4 is drained and stopped.");
+        await Expect(page.Page.Locator("#group-rows .voters")).ToHaveTextAsync("n1, n2, n4");
+        await Expect(page.Page.Locator("#group-rows .reason")).ToHaveTextAsync("n3 does not answer.");
+        await Expect(page.Page.Locator("#group-rows .role")).ToHaveTextAsync("ok");
+        await Expect(page.Page.Locator("#summary .remarks")).ToHaveTextAsync("n3 is drained and stopped.");
     }
 
     [BrowserFact]

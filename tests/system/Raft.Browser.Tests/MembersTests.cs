@@ -75,7 +75,7 @@ public sealed class MembersTests(Dashboard dashboard)
         await page.Button("Add n4 …").ClickAsync();
         await page.Button("Add n4").ClickAsync();
 
-        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("Adding n4.");
+        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("request to add n4.");
         Assert.Equal(["POST /api/members {\"node\":\"n4\"}"], _requests);
     }
 
@@ -88,13 +88,13 @@ public sealed class MembersTests(Dashboard dashboard)
         await page.Button("Replace n3 …").ClickAsync();
         await page.Page.GetByLabel("New node").SelectOptionAsync("n4");
         await page.Button("Replace n3").ClickAsync();
-        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("Replacing n3 by n4.");
+        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("request to replace n3 by n4.");
         await page.Button("Remove n2 …").ClickAsync();
         await Expect(page.Page.Locator("#confirm-text")).ToContainTextAsync("2 voters remain, and 2 of them must be up.");
         await Expect(page.Page.Locator("#confirm-choice")).ToBeHiddenAsync();
         await page.Button("Remove n2").ClickAsync();
 
-        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("Removing n2.");
+        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("request to remove n2.");
         Assert.Equal(["POST /api/members/n3/replace {\"by\":\"n4\"}", "DELETE /api/members/n2 "], _requests);
     }
 
@@ -116,7 +116,7 @@ public sealed class MembersTests(Dashboard dashboard)
         await page.Button("Remove n2 …").ClickAsync();
         await page.Button("Remove n2").ClickAsync();
         await page.Button("Change them anyway").ClickAsync();
-        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("Removing n2.");
+        await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("request to remove n2.");
         Assert.Equal("DELETE /api/members/n2?force=true ", _requests[^1]);
     }
 
@@ -158,6 +158,7 @@ public sealed class MembersTests(Dashboard dashboard)
         await page.Button($"Remove {node} …").ClickAsync();
         await page.Button($"Remove {node}").ClickAsync();
         await Expect(page.Card(node).Locator(".role")).ToHaveTextAsync("removed");
+        await Expect(page.Page.Locator("#action-answer")).ToHaveTextAsync($"The leader accepted the request to remove {node}.");
         await Expect(page.Page.Locator("#headline")).ToContainTextAsync("2 of 2 nodes take part.");
         await page.Button($"Add {node} …").ClickAsync();
         await page.Button($"Add {node}").ClickAsync();

@@ -1,6 +1,7 @@
 // The line that says how an action has ended.
 import { byId, make, say } from "./dom.js";
 import { whileBusy } from "./presses.js";
+import { unsaved } from "./unsaved.js";
 
 export class AnswerLine {
   element;
@@ -8,6 +9,14 @@ export class AnswerLine {
   /** Takes the page's element with this id, or creates one. */
   constructor(id) {
     this.element = byId(id) ?? make("p", { id, className: "answer", role: "status" });
+    unsaved.watch(id, "The outcome of an action is unknown.", () => (this.isUnknown ? this.element.textContent : null));
+    const message = unsaved.takeKept(id);
+    if (message) this.fail({ message, isUnknown: true });
+  }
+
+  /** Whether it says that the outcome of the last action is unknown. */
+  get isUnknown() {
+    return this.element.classList.contains("is-unknown");
   }
 
   say(text, isProblem = false) {

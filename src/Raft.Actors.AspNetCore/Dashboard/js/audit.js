@@ -3,13 +3,14 @@ import { get } from "./api.js";
 import { byId, make, refill, say, tableOf } from "./dom.js";
 import { PagedList } from "./paged-list.js";
 import { poll } from "./poll.js";
+import { dateAndTime } from "./time.js";
 import { views } from "./views.js";
 
 const pause = 3_000;
 const maxPage = 200;
 
 export function watchAudit() {
-  const table = tableOf("audit-rows", "Records, the newest first", ["When (UTC)", "Who", "From", "Outcome", "What"]);
+  const table = tableOf("audit-rows", "Records, the newest first", ["When", "Who", "From", "Outcome", "What"]);
   const list = new PagedList({
     name: "audit",
     defaults: { contains: "", outcome: "" },
@@ -39,7 +40,7 @@ const outcomeOf = ({ outcome, status, count }) =>
   `${outcome}${status ? ` (${status})` : ""}${count > 1 ? `, ${count.toLocaleString("en")} times` : ""}`;
 
 const rowOf = record => make("tr", {},
-  make("th", { scope: "row", textContent: record.at.slice(0, 19).replace("T", " ") }),
+  make("th", { scope: "row", textContent: dateAndTime(record.at) }),
   make("td", { textContent: record.who }),
   make("td", { textContent: record.from }),
   make("td", { className: record.outcome === "done" ? "" : "problem", textContent: outcomeOf(record) }),

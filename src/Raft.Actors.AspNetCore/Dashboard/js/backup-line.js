@@ -1,6 +1,6 @@
 // The line about the automatic backups, or about a drill, which has none.
 import { byId, say } from "./dom.js";
-import { durationOf, exactDateAndTime } from "./time.js";
+import { dateAndTime, durationOf } from "./time.js";
 
 /** The stream reports a new age only in steps of this many seconds. */
 const step = 10;
@@ -25,7 +25,7 @@ function isAlarm({ ageSeconds, problem, warning }) {
 function textOf({ address, ageSeconds, oldest, problem, warning }) {
   const age = ageSeconds < step ? `under ${step} s` : durationOf((ageSeconds - ageSeconds % step) * 1000);
   const points = oldest
-    ? `the last restorable point is ${age} old, and the oldest is from ${exactDateAndTime(oldest).slice(0, 16)} local time`
+    ? `the last restorable point is ${age} old, and the oldest is from ${dateAndTime(oldest)}`
     : "no restorable point is known yet";
   return `Backups to ${address}: ${points}. ${[problem, warning].filter(Boolean).join(" ")}`.trimEnd();
 }

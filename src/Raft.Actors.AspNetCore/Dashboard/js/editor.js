@@ -7,7 +7,7 @@ import { Conflict } from "./conflict.js";
 import { byId, make, refuseLineBreaks, say } from "./dom.js";
 import { ExpiryField } from "./expiry-field.js";
 import { changeOf, deleteKey, getKey, putKey } from "./store-api.js";
-import { durationOf, exactDateAndTime } from "./time.js";
+import { dateAndTime, durationOf } from "./time.js";
 import { unsaved } from "./unsaved.js";
 import { ValueField } from "./value-field.js";
 
@@ -15,7 +15,7 @@ function endOf({ lease, ttlMs, remainingMs }) {
   if (!ttlMs) return lease ? ` It ends with lease ${lease}.` : "";
   return remainingMs === undefined
     ? ` Its time to live is ${durationOf(ttlMs)}.`
-    : ` Its time to live of ${durationOf(ttlMs)} ends at ${exactDateAndTime(Date.now() + remainingMs).slice(0, 19)}.`;
+    : ` Its time to live of ${durationOf(ttlMs)} ends at ${dateAndTime(Date.now() + remainingMs)}.`;
 }
 
 /** A link could not send the token. */
@@ -23,6 +23,18 @@ async function download(key) {
   const href = URL.createObjectURL(await (await read(keyPath(key))).blob());
   make("a", { href, download: key }).click();
   URL.revokeObjectURL(href);
+}
+
+const unread = " What the store has now could not be read.";
+
+/** The answer to a repeated write may be old. Returns the `change` since a revision and `theirs`, or that this `isUnread`. */
+async function sinceOf(key, revision) {
+  try {
+    const change = await changeOf(key, revision);
+    return { change, theirs: change === "written" ? await getKey(key) : null };
+  } catch {
+    return { isUnread: true };
+  }
 }
 
 export class Editor {
@@ -39,8 +51,6 @@ export class Editor {
   #onChange;
   /** Stands for the action that the fields wait for; null if there is none. The answer to an earlier one must not change them. */
   #awaited = null;
-  /** Whether the outcome of the last action is unknown. A newer revision may then be the user's own. */
-  #isUnsure = false;
 
   /** Calls `onChange` with the open key, or null, after each change, and `openLease` with the id of its lease on request. */
   constructor({ mayWrite, onChange, openLease }) {
@@ -54,24 +64,24 @@ export class Editor {
     });
     for (const type of ["input", "change"]) byId("editor").addEventListener(type, () => this.#onInput());
     refuseLineBreaks(byId("key"), problem => this.#answer.say(problem, true));
-    byId("new-key").onclick = async () => await unsaved.mayDrop() && this.#clear();
+    byId("new-key").onclick = async () => await unsaved.mayDrop("editor") && this.#clear();
     byId("reload").onclick = () => this.open(this.#key);
     byId("download").onclick = () => this.#try(() => download(this.#key));
     byId("delete").onclick = () => this.#try(() => this.#confirmDeletion());
     byId("take-theirs").onclick = () => this.#takeTheirs(this.#conflict.shown);
     byId("keep-mine").onclick = () => this.#try(() => this.#insist(this.#conflict.shown));
     this.#show(null, null);
-    unsaved.watch(() => this.#draft);
+    unsaved.watch("editor", "The editor has changes that are not saved.", () => this.#draft);
   }
 
   async open(key) {
-    if (await unsaved.mayDrop()) await this.#try(() => this.#read(key));
+    if (await unsaved.mayDrop("editor")) await this.#try(() => this.#read(key));
   }
 
   /** Shows the key of an address, or null for none. What was typed stays if that key is already open. */
   async follow(key) {
     if (key === this.#key) return;
-    if (this.#draft && !await unsaved.mayDrop()) return this.#onChange(this.#key);
+    if (this.#draft && !await unsaved.mayDrop("editor")) return this.#onChange(this.#key);
 
     // The address may name a key that does not exist, and must not stand above the former one.
     this.#empty(key ?? "");
@@ -85,14 +95,14 @@ export class Editor {
     this.#show(revision === null ? null : name, revision);
     this.#value.typed = value;
     this.#expiry.typed = expiry;
-    this.#answer.say("These changes are from before the login, and are not saved yet.");
+    this.#answer.say("These changes are from before the login. No answer has said that they are saved.");
   }
 
   /** Shows it if the store no longer has what the editor shows. If that can't be read, the panel is marked as outdated. */
   async check() {
     const { shown } = this.#conflict;
     const [key, revision] = [this.#key, this.#revision];
-    const isAsBefore = () => this.#awaited === null && !this.#isUnsure
+    const isAsBefore = () => this.#awaited === null
       && key === this.#key && revision === this.#revision && shown === this.#conflict.shown;
     if (key === null || !isAsBefore()) return;
     try {
@@ -101,7 +111,7 @@ export class Editor {
       const theirs = change === "deleted" ? null : await getKey(key);
       if (!isAsBefore()) return;
       this.#conflict.show({ key, read: revision, theirs, wantsDeletion: shown?.wantsDeletion });
-      this.#answer.say("");
+      if (!this.#answer.isUnknown) this.#answer.say("");
     } catch {
       // The key is compared again after the next commit.
     }
@@ -146,7 +156,12 @@ export class Editor {
       this.#value.markSaved();
       this.#show(key, done.revision, done);
     }
-    this.#answer.say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done)}`);
+    const written = `${shownKey(key)} was written at log index ${done.index} in term ${done.term}`;
+    const since = done.isRepeated ? await sinceOf(key, done.revision) : null;
+    if (since?.change && own === this.#awaited) this.#conflict.show({ key, read: done.revision, theirs: since.theirs });
+    this.#answer.say(since?.change
+      ? `${written}, and has been ${since.theirs ? "written again" : "deleted"} since.`
+      : `${written}.${since?.isUnread ? unread : endOf(done)}`);
   }
 
   async #confirmDeletion() {
@@ -157,9 +172,15 @@ export class Editor {
 
   async #delete(key, revision) {
     const own = this.#awaited;
-    await deleteKey(key, revision).catch(e => this.#refused(e, own, { key, wantsDeletion: true }));
-    if (own === this.#awaited) this.#clear();
-    this.#answer.say(`${shownKey(key)} was deleted.`);
+    const done = await deleteKey(key, revision).catch(e => this.#refused(e, own, { key, wantsDeletion: true }));
+    const { theirs, isUnread } = done.isRepeated ? await sinceOf(key, revision) : {};
+    if (own === this.#awaited) {
+      if (theirs) this.#conflict.show({ key, read: this.#revision, theirs, wantsDeletion: true });
+      else if (!isUnread) this.#clear();
+    }
+    this.#answer.say(theirs
+      ? `${shownKey(key)} was deleted earlier, and has been written again since.`
+      : `${shownKey(key)} was deleted.${isUnread ? unread : ""}`);
   }
 
   /** Throws the problem of a write, and shows what the store has instead if its condition has failed. */
@@ -203,7 +224,6 @@ export class Editor {
     this.#expiry.end = end;
     this.#key = key;
     this.#revision = revision;
-    this.#isUnsure = false;
     this.#conflict.show(null);
     const isNew = key === null;
     if (!isNew) this.#enter(key);
@@ -225,14 +245,12 @@ export class Editor {
   async #try(action) {
     const [focused, own] = [document.activeElement, Symbol()];
     this.#awaited = own;
-    this.#isUnsure = false;
     this.#lockWhileWaiting();
     this.#answer.say("…");
     try {
       await action();
       if (own === this.#awaited && this.#answer.element.textContent === "…") this.#answer.say("");
     } catch (e) {
-      if (own === this.#awaited) this.#isUnsure = e.isUnknown === true;
       this.#answer.fail(e);
     }
     if (own !== this.#awaited) return;

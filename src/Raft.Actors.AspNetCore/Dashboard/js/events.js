@@ -1,6 +1,6 @@
 // The list of events, newest first.
 import { byId, make } from "./dom.js";
-import { exactDateAndTime } from "./time.js";
+import { dateAndTime } from "./time.js";
 
 const kept = 200;
 
@@ -16,7 +16,7 @@ export class Events {
   }
 
   take(event) {
-    const time = make("time", { dateTime: event.at, textContent: exactDateAndTime(event.at) });
+    const time = make("time", { dateTime: event.at, textContent: dateAndTime(event.at, { isExact: true }) });
     const item = make("li", { className: `event ${lookOf(event)}` }, time, make("span", { textContent: event.text }));
     this.#list.prepend(item);
     this.#newest = event.at;

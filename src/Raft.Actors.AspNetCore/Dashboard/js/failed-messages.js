@@ -5,6 +5,7 @@ import { get, operations, post } from "./api.js";
 import { confirmed } from "./confirm.js";
 import { button, byId, labelled, make, refill, renew, say, tableOf, textField } from "./dom.js";
 import { PagedList, troubleOf } from "./paged-list.js";
+import { dateAndTime } from "./time.js";
 import { views } from "./views.js";
 
 const maxPage = 1000;
@@ -131,7 +132,7 @@ async function readPage(filter, after, count) {
 }
 
 const historyOf = ({ attempts, failedSince, behind }) => [
-  `since ${new Date(failedSince).toLocaleString()}`,
+  `since ${dateAndTime(failedSince)}`,
   ...(attempts > 0 ? [`${attempts} ${attempts === 1 ? "attempt" : "attempts"}`] : []),
   ...(behind > 0 ? [`${behind.toLocaleString("en")} behind it`] : []),
 ].join(", ");

@@ -3,7 +3,7 @@ import { get, selectedGroup } from "./api.js";
 import { byId, make, renew, say, tableOf } from "./dom.js";
 import { GroupBar, linkToGroup } from "./group-bar.js";
 import { poll } from "./poll.js";
-import { processesOf } from "./service-story.js";
+import { isWeakened, processesOf } from "./service-story.js";
 import { views } from "./views.js";
 
 const pause = 5_000;
@@ -75,7 +75,7 @@ const state = (word, reason = "") =>
 
 function groupRow({ kind, leaderId, members, commitIndex, problems, alarms = [] }, name) {
   const [look, word] = !leaderId ? ["trouble", "no leader"] : alarms.length > 0 ? ["trouble", "alarm"]
-    : problems.length > 0 ? ["waiting", "degraded"] : ["well", "ok"];
+    : isWeakened({ members, problems }) ? ["waiting", "degraded"] : ["well", "ok"];
   return make("tr", { className: `is-${look}` },
     make("th", { scope: "row" }, name),
     state(word, [...alarms, ...problems].join(" ")),

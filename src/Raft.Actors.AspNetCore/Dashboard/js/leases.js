@@ -138,9 +138,12 @@ export class Leases {
   }
 
   async #grant(time) {
-    const id = await grantLease(time);
+    const { id, isRepeated } = await grantLease(time);
     this.#choose(id);
-    return `Lease ${id} was granted.`;
+
+    // If the lease can't be read, its details say so.
+    const hasEnded = isRepeated && await getLease(id, 1).then(lease => lease === null, () => false);
+    return hasEnded ? `Lease ${id} was granted earlier, and has ended since.` : `Lease ${id} was granted.`;
   }
 
   async #keepAlive() {

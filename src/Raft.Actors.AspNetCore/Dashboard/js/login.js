@@ -3,6 +3,7 @@ import { get, operations, post, send, useSecret } from "./api.js";
 import { openApiLinksWithToken } from "./api-links.js";
 import { byId, say } from "./dom.js";
 import { SharedLogin } from "./shared-login.js";
+import { dateAndTime } from "./time.js";
 import { unsaved } from "./unsaved.js";
 
 const linkPrefix = "#login=";
@@ -33,7 +34,7 @@ export async function logIn() {
 
   byId("controls").hidden = byId("connection").hidden = byId("log-out").hidden = false;
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
-  if (caller.expiresAt) byId("log-out").title = `The token expires on ${new Date(caller.expiresAt).toLocaleString()}.`;
+  if (caller.expiresAt) byId("log-out").title = `The token expires on ${dateAndTime(caller.expiresAt)}.`;
   byId("log-out").onclick = () => logOut(shared, login);
   openApiLinksWithToken();
   addEventListener("unauthorized", () => leave(shared, login));
@@ -122,7 +123,7 @@ function leave(shared, login) {
   reload();
 }
 
-/** A new page has none of the data that this one showed, except what the user has typed and not saved. */
+/** A new page has none of the data that this one showed, except what is unfinished. */
 function reload() {
   unsaved.keep();
   location.reload();

@@ -15,11 +15,11 @@ async function force(problem, request) {
   await request("?force=true");
 }
 
-/** Requests a change. The cards then show how far it is. */
-async function change(tell, text, request) {
-  tell(text);
+/** Requests a change. The cards show how far it is, so the answer says only what stays true when it has ended. */
+async function change(tell, what, request) {
+  tell(`Asking the leader to ${what}`);
   await request("").catch(problem => force(problem, request));
-  return `${text}. The nodes above show the progress.`;
+  return `The leader accepted the request to ${what}.`;
 }
 
 async function add(nodeId, cluster, tell) {
@@ -27,7 +27,7 @@ async function add(nodeId, cluster, tell) {
     `Add ${nodeId} to the members?`,
     `The leader first sends ${nodeId} all entries. Then ${nodeId} gets a vote. Reads and writes continue meanwhile.`,
     `Add ${nodeId}`);
-  return isSure ? change(tell, `Adding ${nodeId}`, query => post(`members${query}`, { node: nodeId })) : "";
+  return isSure ? change(tell, `add ${nodeId}`, query => post(`members${query}`, { node: nodeId })) : "";
 }
 
 async function promote(nodeId, cluster, tell) {
@@ -35,7 +35,7 @@ async function promote(nodeId, cluster, tell) {
     `Give ${nodeId} a vote?`,
     `${nodeId} follows without a vote. As soon as it has all entries, it counts towards a majority.`,
     `Give ${nodeId} a vote`);
-  return isSure ? change(tell, `Promoting ${nodeId}`, query => post(`${path(nodeId)}/promote${query}`)) : "";
+  return isSure ? change(tell, `promote ${nodeId}`, query => post(`${path(nodeId)}/promote${query}`)) : "";
 }
 
 async function replace(nodeId, cluster, tell) {
@@ -45,7 +45,7 @@ async function replace(nodeId, cluster, tell) {
     `Replace ${nodeId}`,
     "New node",
     substitutes(cluster));
-  return by ? change(tell, `Replacing ${nodeId} by ${by}`, query => post(`${path(nodeId)}/replace${query}`, { by })) : "";
+  return by ? change(tell, `replace ${nodeId} by ${by}`, query => post(`${path(nodeId)}/replace${query}`, { by })) : "";
 }
 
 async function remove(nodeId, cluster, tell) {
@@ -56,7 +56,7 @@ async function remove(nodeId, cluster, tell) {
     `${nodeId} gets no more entries. Its data stays on its disk.`
     + (isVoter ? ` ${rest} voters remain, and ${Math.floor(rest / 2) + 1} of them must be up.` : ""),
     `Remove ${nodeId}`);
-  return isSure ? change(tell, `Removing ${nodeId}`, query => send("DELETE", `${path(nodeId)}${query}`)) : "";
+  return isSure ? change(tell, `remove ${nodeId}`, query => send("DELETE", `${path(nodeId)}${query}`)) : "";
 }
 
 /** The nodes that can take the place of a voter. */

@@ -20,11 +20,15 @@ export function processesOf(groups) {
   });
 }
 
+/** Whether a voter does not serve. A group that is not placed also reports nodes that have left it, and those may be stopped. */
+export const isWeakened = ({ members, problems }) =>
+  problems.some(problem => members?.some(nodeId => problem.startsWith(`${nodeId} `)) ?? true);
+
 /** Returns a look, a headline and remarks: for groups with `problems`, processes with `isUp` and `isDrained`, and `alarms`. */
 export function storyOfService(groups, processes, alarmed) {
   if (groups.length === 0) return { look: "waiting", headline: "This service has no group yet.", remarks: [] };
   const leaderless = groups.filter(group => !group.leaderId).map(group => group.name);
-  const weakened = groups.filter(group => group.leaderId && group.problems.length > 0).map(group => group.name);
+  const weakened = groups.filter(group => group.leaderId && isWeakened(group)).map(group => group.name);
   const absent = processes.filter(process => !process.isUp);
   const down = absent.filter(process => !process.isDrained).map(process => process.nodeId);
   const retired = absent.filter(process => process.isDrained).map(process => process.nodeId);

@@ -1,13 +1,11 @@
 // The requests of keys, leases, locks and transactions.
 import { asJson, get, keyPath, pathOf, post, read, send } from "./api.js";
 import { bytesOfBase64 } from "./bytes.js";
-import { Repeatable } from "./repeatable.js";
+import { sendOnce } from "./repeatable.js";
 import { millisecondsOf } from "./time.js";
 
 /** A page of a limited token can be short although more leases follow. */
 const maxPages = 10;
-
-const [edits, grants, transactions] = [new Repeatable(), new Repeatable(), new Repeatable()];
 
 export async function listLeases(limit) {
   const leases = [];
@@ -32,8 +30,8 @@ function timeToLiveOf(time) {
   return ttlMs;
 }
 
-/** Grants a lease for a time such as "90s", and returns its id. */
-export const grantLease = async time => (await grants.send("POST", "leases", asJson({ ttlMs: timeToLiveOf(time) }))).id;
+/** Grants a lease for a time such as "90s", and returns its `id`. */
+export const grantLease = async time => sendOnce("POST", "leases", asJson({ ttlMs: timeToLiveOf(time) }));
 
 export const keepAlive = id => post(`leases/${id}/keep-alive`);
 
@@ -69,10 +67,10 @@ export async function putKey(key, revision, body, { ttl, lease = null }) {
   const path = keyPath(key);
   if (lease !== null && !/^0*[1-9]\d{0,14}$/.test(lease)) throw new Error("The id of a lease is a whole number above 0.");
   const query = ttl !== undefined ? `?ttl=${timeToLiveOf(ttl)}ms` : lease !== null ? `?lease=${Number(lease)}` : "";
-  return edits.send("PUT", path + query, { body, headers: conditionOf(revision) });
+  return sendOnce("PUT", path + query, { body, headers: conditionOf(revision) });
 }
 
-export const deleteKey = async (key, revision) => edits.send("DELETE", keyPath(key), { headers: conditionOf(revision) });
+export const deleteKey = async (key, revision) => sendOnce("DELETE", keyPath(key), { headers: conditionOf(revision) });
 
 /** Returns the number of keys that were deleted. */
 export async function deletePrefix(prefix) {
@@ -100,6 +98,6 @@ export async function transact(comparisons, then, otherwise, limit) {
 
   // The group keeps the answer to each idempotency key, which mere reads don't need.
   const onlyReads = [...then, ...otherwise].every(({ kind }) => kind.startsWith("get"));
-  const done = await (onlyReads ? (await send("POST", "txn", asked)).json() : transactions.send("POST", "txn", asked));
+  const done = await (onlyReads ? (await send("POST", "txn", asked)).json() : sendOnce("POST", "txn", asked));
   return { ...done, results: done.results.map(result => ({ ...result, entries: result.entries.map(withBytes) })) };
 }

@@ -16,7 +16,8 @@ const pause = 2000;
 
 export class Store {
   #editor;
-  #mayEdit;
+  #transaction = null;
+  #mayWrite;
   #keys;
   #leases;
   #locks;
@@ -35,7 +36,7 @@ export class Store {
       views.open("locks");
       this.#leases.open(id);
     };
-    this.#mayEdit = ({ name }) => mayWrite && (prefixes?.some(prefix => name.startsWith(prefix)) ?? true);
+    this.#mayWrite = key => mayWrite && (prefixes?.some(prefix => key.startsWith(prefix)) ?? true);
     const editor = this.#editor = new Editor({ mayWrite, onChange: key => this.#select(key), openLease });
     const openKey = key => {
       views.open("keys");
@@ -46,7 +47,8 @@ export class Store {
     this.#keys = new KeyList({ firstPrefix, open: key => editor.open(key), onRead: () => editor.check() });
     this.#leases = new Leases({ isLimited: Boolean(prefixes), openKey, onChange });
     this.#locks = new Locks({ firstPrefix, openLease });
-    if (mayWrite) new TransactionForm(onChange).show();
+    if (mayWrite) this.#transaction = new TransactionForm(onChange);
+    this.#transaction?.show();
     if (prefixes) showLimits(prefixes);
     byId("store").hidden = false;
     views.onAddress("keys", parts => editor.follow(parts.join("/") || null));
@@ -56,10 +58,11 @@ export class Store {
 
   /** Opens what was not saved when the last login ended, if this one may write it. */
   restoreDraft() {
-    const draft = unsaved.takeKept(this.#mayEdit);
-    if (!draft) return;
-    views.open("keys");
-    this.#editor.restore(draft);
+    const edit = unsaved.takeKept("editor", ({ name }) => this.#mayWrite(name));
+    const transaction = unsaved.takeKept("transaction", parts => parts.flat().every(({ key }) => this.#mayWrite(key)));
+    if (edit || transaction) views.open("keys");
+    if (edit) this.#editor.restore(edit);
+    if (transaction) this.#transaction.restore(transaction);
   }
 
   /** Reloads at most every two seconds, if something was committed since or a panel is outdated. */

@@ -32,14 +32,20 @@ export const nodeClock = new NodeClock();
 /** Formats a time as 14:03:09, in the browser's time zone. */
 export const timeOfDay = time => new Date(time).toTimeString().slice(0, 8);
 
-/** Formats a time as 14:03:09.250. */
-export const exactTimeOfDay = time => `${timeOfDay(time)}.${String(new Date(time).getMilliseconds()).padStart(3, "0")}`;
+const digits = (number, count = 2) => String(number).padStart(count, "0");
 
-/** Formats a time as 2026-01-31 14:03:09.250, because a list may stay open for days. */
-export function exactDateAndTime(time) {
+/** Names the browser's time zone on a date: UTC, UTC-8 or UTC+5:30. */
+function zoneOf(date) {
+  const ahead = -date.getTimezoneOffset();
+  const [hours, minutes] = [Math.floor(Math.abs(ahead) / 60), Math.abs(ahead) % 60];
+  return ahead === 0 ? "UTC" : `UTC${ahead > 0 ? "+" : "-"}${hours}${minutes ? `:${digits(minutes)}` : ""}`;
+}
+
+/** Formats every date of the page: 2026-01-31 14:03:09 UTC+1, in the browser's time zone. If it `isExact`, with milliseconds. */
+export function dateAndTime(time, { isExact = false } = {}) {
   const date = new Date(time);
-  const twoDigits = number => String(number).padStart(2, "0");
-  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())} ${exactTimeOfDay(time)}`;
+  const day = `${date.getFullYear()}-${digits(date.getMonth() + 1)}-${digits(date.getDate())}`;
+  return `${day} ${timeOfDay(date)}${isExact ? `.${digits(date.getMilliseconds(), 3)}` : ""} ${zoneOf(date)}`;
 }
 
 const units = [

@@ -5,11 +5,14 @@ import { confirmed } from "./confirm.js";
 import { byId, make, refill, tableOf } from "./dom.js";
 import { transact } from "./store-api.js";
 import { comparison, operation, Rows } from "./transaction-rows.js";
+import { unsaved } from "./unsaved.js";
 
 const maxEntries = 100;
 
 export class TransactionForm {
   #onChange;
+  /** The rows of the last transaction that ran, as JSON. */
+  #ran = null;
   #answer = new AnswerLine("transaction-answer");
   #results = tableOf("transaction-results", "Results of the operations", ["Operation", "Key", "Value", "Result"]);
   #parts = [
@@ -37,19 +40,40 @@ export class TransactionForm {
       make("summary", {}, make("h2", { id: "transaction-title", textContent: "Transaction" })),
       form, this.#answer.element, this.#results.element));
     byId("transaction").hidden = false;
+    unsaved.watch("transaction", "The transaction has changes that have not run.", () => this.#draft);
+  }
+
+  /** Goes on with a draft that an earlier page has kept. */
+  restore(draft) {
+    this.#parts.forEach((part, i) => part.restore(draft[i]));
+    byId("transaction").querySelector("details").open = true;
+    if (!this.#answer.isUnknown) this.#answer.say("This transaction is from before the login.");
+  }
+
+  get #typed() {
+    return this.#parts.map(part => part.typed);
+  }
+
+  /** What would be lost with the form; null for nothing. */
+  get #draft() {
+    const hasText = [...byId("transaction").querySelectorAll("input")].some(input => input.value !== "");
+    return hasText && JSON.stringify(this.#typed) !== this.#ran ? this.#typed : null;
   }
 
   async #run() {
     this.#results.element.hidden = true;
     const [compares, then, otherwise] = this.#parts.map(part => part.read());
     if (compares.length + then.length + otherwise.length === 0) throw new Error("Add a comparison or an operation first.");
+    const typed = JSON.stringify(this.#typed);
     if (!await mayDelete([...then, ...otherwise])) return "";
-    const { succeeded, results, index } = await transact(compares, then, otherwise, maxEntries);
+    const { succeeded, results, index, isRepeated } = await transact(compares, then, otherwise, maxEntries);
+    this.#ran = typed;
     this.#onChange();
     refill(this.#results.rows, (succeeded ? then : otherwise).flatMap((asked, i) => rowsOf(asked, results[i])));
     this.#results.element.hidden = results.length === 0;
     const outcome = !succeeded ? "A comparison failed, so Else" : compares.length ? "All comparisons held, so Then" : "Then";
-    return `${outcome} ran, at log index ${index}.`;
+    const age = isRepeated ? " It was repeated, and ran only once: keys may have changed since that index." : "";
+    return `${outcome} ran, at log index ${index}.${age}`;
   }
 }
 

@@ -64,12 +64,16 @@ export class Rows {
   #noun;
   #list = make("ol");
   #add;
+  #create;
+  #onProblem;
   #reads = new Map();
 
   /** `create` is `comparison` or `operation`. `onProblem` is called with a sentence. */
   constructor(title, noun, create, onProblem) {
     this.#noun = noun;
-    this.#add = button(`Add ${noun}`, () => this.#append(create(), onProblem));
+    this.#create = create;
+    this.#onProblem = onProblem;
+    this.#add = button(`Add ${noun}`, () => this.#append()[0].focus());
     this.element = make("fieldset", { className: "rows" }, make("legend", { textContent: title }), this.#list, this.#add);
   }
 
@@ -78,13 +82,31 @@ export class Rows {
     return [...this.#reads.values()].map(read => read());
   }
 
-  #append({ fields, read }, onProblem) {
+  /** What the fields of each row hold, valid or not. */
+  get typed() {
+    return [...this.#list.children].map(row =>
+      Object.fromEntries([...row.querySelectorAll("[data-part]")].map(({ dataset, value }) => [dataset.part, value])));
+  }
+
+  /** Adds the rows that `typed` has returned. */
+  restore(rows) {
+    for (const typed of rows) {
+      for (const control of this.#append()) {
+        control.value = typed[control.dataset.part];
+        control.dispatchEvent(new Event("change"));
+      }
+    }
+  }
+
+  /** Returns the fields of the new row. */
+  #append() {
+    const { fields, read } = this.#create();
     const row = make("li", {}, ...fields, button("Remove", () => this.#remove(row)));
-    for (const input of row.querySelectorAll("input")) refuseLineBreaks(input, onProblem);
+    for (const input of row.querySelectorAll("input")) refuseLineBreaks(input, this.#onProblem);
     this.#reads.set(row, read);
     this.#list.append(row);
     this.#number();
-    fields[0].focus();
+    return fields;
   }
 
   #remove(row) {

@@ -76,6 +76,40 @@ internal sealed class DashboardPage : IAsyncDisposable
         return () => Page.EvaluateAsync<int>("() => window.changes");
     }
 
+    /// <summary>Lets the server act on the next change whose URL matches, and drops its answer.</summary>
+    public Task LoseNextAnswerAsync(string url)
+    {
+        Expected = "Failed to load resource";
+        var isLost = false;
+        return Page.RouteAsync(url, async route =>
+        {
+            if (route.Request.Method == "GET" || Interlocked.Exchange(ref isLost, true))
+            {
+                await route.FallbackAsync();
+                return;
+            }
+
+            await route.FetchAsync();
+            await route.AbortAsync();
+        });
+    }
+
+    /// <summary>Reloads the page, and returns whether the browser asked first.</summary>
+    public async Task<bool> ReloadAsksAsync()
+    {
+        var hasAsked = false;
+        void Accept(object? sender, IDialog dialog)
+        {
+            hasAsked = dialog.Type == DialogType.BeforeUnload;
+            _ = dialog.AcceptAsync();
+        }
+
+        Page.Dialog += Accept;
+        await Page.ReloadAsync();
+        Page.Dialog -= Accept;
+        return hasAsked;
+    }
+
     /// <summary>Chooses an experiment and runs its first part.</summary>
     public async Task StartAsync(string experiment)
     {

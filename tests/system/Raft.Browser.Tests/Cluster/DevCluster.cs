@@ -59,6 +59,13 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
     /// <summary>Returns the value of a key.</summary>
     public Task<string> GetAsync(string key) => _http.GetStringAsync(KeyUrl(key));
 
+    /// <summary>Deletes a key.</summary>
+    public async Task DeleteAsync(string key)
+    {
+        using var answer = await _http.DeleteAsync(KeyUrl(key));
+        answer.EnsureSuccessStatusCode();
+    }
+
     /// <summary>Grants a lease for an hour, and returns its id.</summary>
     public async Task<long> GrantAsync()
     {

@@ -37,12 +37,12 @@ internal sealed class PlacedService(string zone) : IAsyncDisposable
         return Task.WhenAll(_apps.Select(app => app.StartAsync()));
     }
 
-    /// <summary>Stops n4.</summary>
-    public async Task StopLastAsync()
+    /// <summary>Stops one of n2 to n4, while all run.</summary>
+    public async Task StopAsync(string node)
     {
-        await using var last = _apps[^1];
-        _apps = _apps[..^1];
-        await last.StopAsync();
+        await using var stopped = _apps[node[1] - '1'];
+        _apps = [.. _apps.Except([stopped])];
+        await stopped.StopAsync();
     }
 
     public async ValueTask DisposeAsync()
