@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Raft.Actors.Formatting;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Answers;
@@ -9,8 +10,24 @@ internal sealed record MethodsAnswer(
     [property: Description("The nodes whose processes have reported their runs.")] IReadOnlyList<string> Processes,
     [property: Description("The groups whose leader is in none of these processes.")] IReadOnlyList<string> SilentGroups)
 {
+    [Description("The members that have not answered in time, or run an earlier release.")]
+    public IReadOnlyList<string> SilentProcesses { get; init; } = [];
+
+    [Description("A sentence for each process whose runs are missing, or whose answer was cut.")]
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public static MethodsAnswer Of(MethodsOverview overview) =>
-        new([.. overview.Methods.Select(MethodAnswer.Of)], overview.Processes, overview.SilentGroups);
+        new([.. overview.Methods.Select(MethodAnswer.Of)], overview.Processes, overview.SilentGroups)
+        {
+            SilentProcesses = overview.SilentProcesses,
+            Warnings =
+            [
+                .. overview.SilentProcesses.Select(node => $"{node} did not answer, so its runs are missing."),
+                .. overview.OmittedMethods.OrderBy(one => one.Key, StringComparer.Ordinal).Select(one =>
+                    $"The answer of {one.Key} was too large, so it lacks the {Readable.Count(one.Value, "method")} with the "
+                    + "fewest failures."),
+            ],
+        };
 }
 
 /// <summary>The runs of a method in the last five minutes.</summary>

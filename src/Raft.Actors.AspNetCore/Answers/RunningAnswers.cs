@@ -8,9 +8,10 @@ namespace Raft.Actors.AspNetCore.Answers;
 
 /// <summary>What the replicated actors of a service are doing.</summary>
 internal sealed record RunningAnswer(
-    [property: Description("The oldest commands, the oldest first; at most 50.")] IReadOnlyList<RunningCommandAnswer> Commands,
+    [property: Description("The 50 oldest commands, and then up to 10 slow ones with the most calls behind them.")]
+    IReadOnlyList<RunningCommandAnswer> Commands,
     [property: Description("The number of actors that run a command, or have one that can't begin.")] long Count,
-    [property: Description("A sentence for each cause of slow commands, and for each postponed message; at most 5 of either.")]
+    [property: Description("Sentences for the 5 worst causes of slow commands, for 5 postponed messages, and for the rest.")]
     IReadOnlyList<string> Warnings,
     [property: Description("Groups of which nothing is known: they have no leader, or a silent one or an older release.")]
     IReadOnlyList<string> SilentGroups)
@@ -86,15 +87,19 @@ internal static class RunningSentences
         _ => "something that this release does not know",
     };
 
-    /// <summary>Returns a sentence for each cause, however many commands it holds up.</summary>
+    /// <summary>Returns a sentence for each of the causes that hold up the most, and one that counts the rest.</summary>
     public static IEnumerable<string> OfSlow(RunningCommands running)
     {
-        var families = running.Oldest.GroupBy(command => (command.Chain is [.., var last] ? last : command).Actor);
-        foreach (var family in families.Where(one => one.Any(command => command.IsSlow)).Take(Max))
+        Jam[] jams =
+        [
+            .. running.Oldest.GroupBy(command => Jam.CauseOf(command).Actor)
+                .Where(family => family.Any(command => command.IsSlow))
+                .Select(Jam.Of)
+                .OrderByDescending(jam => jam.Victims.Length + jam.Queued)
+                .Take(Max),
+        ];
+        foreach (var (cause, victims, queued) in jams)
         {
-            var cause = family.First() is { Chain: [.., var last] } ? last : family.First();
-            RunningCommand[] victims =
-                [.. family.SelectMany(one => one.Chain.Prepend(one)).ExceptBy([cause.Actor], one => one.Actor)];
             var awaited = string.Join(',', cause.Awaited.Select(actor => $" {NameOf(actor)}"));
             var held = victims switch
             {
@@ -102,16 +107,39 @@ internal static class RunningSentences
                 [var only] => $" It holds up {NameOf(only.Actor)}.",
                 _ => $" It holds up {NameOf(victims[0].Actor)} and {Readable.Count(victims.Length - 1, "other actor")}.",
             };
-            var queued = cause.Behind + victims.Sum(one => one.Behind);
             yield return $"{NameOf(cause.Actor)} has been in {cause.Method} for {Readable.Duration(cause.Age)}, and awaits "
                 + $"{WaitOf(cause)}{awaited}.{held}"
                 + (queued == 0 ? "" : $" {Readable.Count(queued, "call")} {(queued == 1 ? "is" : "are")} queued.");
         }
+
+        var told = jams.SelectMany(jam => jam.Victims.Append(jam.Cause)).DistinctBy(one => one.Actor).Count(one => one.IsSlow);
+        if (running.SlowCount - told is > 0 and var rest)
+            yield return $"And {Readable.Count(rest, "more command")} {(rest == 1 ? "is" : "are")} slow.";
     }
 
-    public static IEnumerable<string> OfPostponed(RunningCommands running) => running.Postponed.Take(Max).Select(one =>
-        $"{(one.Reminder is { } name ? $"The reminder {name} of" : $"A message {one.Method} for")} {NameOf(one.Actor)} is "
-        + $"postponed until {one.Until:u}. {one.Why}");
+    public static IEnumerable<string> OfPostponed(RunningCommands running)
+    {
+        foreach (var one in running.Postponed.Take(Max))
+            yield return $"{(one.Reminder is { } name ? $"The reminder {name} of" : $"A message {one.Method} for")} "
+                + $"{NameOf(one.Actor)} is postponed until {one.Until:u}. {one.Why}";
+        if (running.PostponedCount - Math.Min(Max, running.Postponed.Count) is > 0 and var rest)
+            yield return $"And {Readable.Number(rest)} more "
+                + $"{(rest == 1 ? "message or reminder is" : "messages or reminders are")} postponed.";
+    }
 
     private static string NameOf(ActorAddress actor) => $"{actor.Kind} {actor.Name}";
+
+    /// <summary>A command, those that wait for it, and the number of calls behind all of them.</summary>
+    private sealed record Jam(RunningCommand Cause, RunningCommand[] Victims, int Queued)
+    {
+        public static RunningCommand CauseOf(RunningCommand command) => command.Chain is [.., var last] ? last : command;
+
+        public static Jam Of(IEnumerable<RunningCommand> family)
+        {
+            var cause = CauseOf(family.First());
+            RunningCommand[] victims =
+                [.. family.SelectMany(one => one.Chain.Prepend(one)).ExceptBy([cause.Actor], one => one.Actor)];
+            return new Jam(cause, victims, cause.Behind + victims.Sum(one => one.Behind));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Answers;
@@ -22,10 +23,18 @@ internal sealed record MatchedActorAnswer(
     /// <summary>With the answer around it, a state must stay within the 64 levels that readers of JSON accept.</summary>
     private const int MaxDepth = 60;
 
+    [Description("The state with the names of enums in place of their numbers; absent if it has no enums.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? ReadableState { get; init; }
+
     public static MatchedActorAnswer Of(MatchedActor actor)
     {
-        var json = ReplicatedActorAnswer.Parse(actor.State, new JsonDocumentOptions { MaxDepth = MaxDepth });
-        return new MatchedActorAnswer(actor.Name, json, json is null ? actor.State.ToArray() : null);
+        var options = new JsonDocumentOptions { MaxDepth = MaxDepth };
+        var json = ReplicatedActorAnswer.Parse(actor.State, options);
+        return new MatchedActorAnswer(actor.Name, json, json is null ? actor.State.ToArray() : null)
+        {
+            ReadableState = actor.ReadableState is { } readable ? ReplicatedActorAnswer.Parse(readable, options) : null,
+        };
     }
 }
 

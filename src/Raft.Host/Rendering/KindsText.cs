@@ -77,7 +77,7 @@ internal static class KindsText
             command.Error)));
         output.WriteLine(actor.CommandsSince == 0
             ? "The node has handled no commands since its start."
-            : $"The node remembers the commands since index {actor.CommandsSince}.");
+            : $"The node remembers the commands since index {actor.CommandsSince}, except timers' ticks that stored nothing.");
     }
 
     /// <summary>The date of a postponed reminder has passed, and says nothing any more.</summary>

@@ -17,7 +17,8 @@ internal static class RunningText
         if (answer.Commands.Count > 0) Terminal.WriteTable(output, Headings, answer.Commands.Select(RowOf));
         if (answer is { Count: 0, SilentGroups: [] }) output.WriteLine("No command is running.");
         if (answer.Count > answer.Commands.Count)
-            output.WriteLine($"The oldest {answer.Commands.Count} of {Readable.Number(answer.Count)} are shown.");
+            output.WriteLine($"{answer.Commands.Count} of {Readable.Number(answer.Count)} are shown: the oldest, and slow ones "
+                + "with the longest queues.");
         foreach (var warning in answer.Warnings) Terminal.WriteLine(output, Readable.Printable(warning), Tone.Warning);
     }
 
@@ -36,6 +37,7 @@ internal static class RunningText
             method.LastError is { } error ? $"{method.LastFailed}: {error}" : null)));
         if (answer.Processes.Count > 0)
             output.WriteLine(Readable.Printable($"in the last five minutes, on {string.Join(", ", answer.Processes)}"));
+        foreach (var warning in answer.Warnings) Terminal.WriteLine(output, Readable.Printable(warning), Tone.Warning);
     }
 
     /// <summary>Writes the command of an actor and those that hold it up, down to the cause.</summary>

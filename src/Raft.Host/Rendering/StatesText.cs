@@ -17,7 +17,8 @@ internal static partial class StatesText
     /// <summary>Writes a page of a search. The indexed member has a column if the states store it.</summary>
     public static void Write(TextWriter output, SearchAnswer page, string index)
     {
-        string? ValueOf(MatchedActorAnswer actor) => actor.State is { ValueKind: JsonValueKind.Object } state
+        static JsonElement? ShownOf(MatchedActorAnswer actor) => actor.ReadableState ?? actor.State;
+        string? ValueOf(MatchedActorAnswer actor) => ShownOf(actor) is { ValueKind: JsonValueKind.Object } state
             ? state.EnumerateObject().Where(member => member.Name.Equals(index, StringComparison.OrdinalIgnoreCase))
                 .Select(member => SummaryOf(member.Value)).FirstOrDefault()
             : null;
@@ -27,7 +28,7 @@ internal static partial class StatesText
             output,
             hasValues ? ["NAME", Readable.Printable(index.ToUpperInvariant()), "STATE"] : ["NAME", "STATE"],
             from actor in page.Actors
-            let state = actor.State is { } json ? SummaryOf(json) : actor.StateBytes is null ? "null" : "not JSON"
+            let state = ShownOf(actor) is { } json ? SummaryOf(json) : actor.StateBytes is null ? "null" : "not JSON"
             select hasValues ? new TableRow(Tone.Plain, actor.Name, ValueOf(actor), state) : new(Tone.Plain, actor.Name, state));
     }
 

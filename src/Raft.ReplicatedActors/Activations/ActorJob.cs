@@ -289,7 +289,7 @@ internal sealed class ActorJob(
 
     private void Keep(Handled handled, bool isHandled)
     {
-        (Outcome, Error) = (handled.Outcome, handled.Error);
+        (Outcome, Error, Explanation) = (handled.Outcome, handled.Error, handled.Explanation);
         Change = handled.Change ?? Changes.None(this, endsReminder: isHandled);
         var state = handled.Change is null ? Before.GetValueOrDefault().State : handled.State;
         After = Change.StateCase switch

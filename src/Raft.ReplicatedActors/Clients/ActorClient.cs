@@ -109,7 +109,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
         catch (ActorFailedException e) when (kind.ExceptionOf(e, query.GetType()) is { } own)
         {
-            throw own;
+            throw FailureTexts.OfCallee(own, kind, name);
         }
     }
 
@@ -269,7 +269,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
         catch (ActorFailedException e) when (catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
         {
-            throw own;
+            throw FailureTexts.OfCallee(own, catalog.KindOf(Callee<TActor>.Type), name);
+        }
+        catch (Exception e) when (e is ActorFailedException or ActorRefusedException && Handler is not null)
+        {
+            FailureTexts.OfCallee(e, catalog.KindOf(Callee<TActor>.Type), name);
+            throw;
         }
     }
 

@@ -10,7 +10,7 @@ namespace Raft.ReplicatedActors.Clients;
 /// <summary>Tells the other processes of the service about this one: its calls, its handlers, and its number of groups.</summary>
 internal sealed class CallReporter : ReceiveActor
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <param name="meter">Has measured the calls.</param>
     /// <param name="count">The number of groups.</param>

@@ -88,7 +88,9 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
         CallReporter.AskAsync(Reporters, cancellationToken);
 
     public IEnumerable<Task<ProcessActivity?>> AskActivity(ActivityQuestion question, CancellationToken cancellationToken) =>
-        Reporters.Select(reporter => CallReporter.AskAsync(reporter, question, cancellationToken));
+        question.Methods
+            ? AskMembers(question, cancellationToken)
+            : Reporters.Select(reporter => CallReporter.AskAsync(reporter, question, cancellationToken));
 
     public IReadOnlyList<LeftAttempt> OpenMarker(RaftSettings settings)
     {
@@ -106,6 +108,21 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public void KeepReplaced(int group, IReadOnlyList<(string Key, ActorRecord Record)> copies) =>
         ReplacedCopies.Keep(replicas.ReplicaOf(group).Settings, copies, Log);
+
+    /// <summary>The address of a node that has left stays known, but nobody misses its answer.</summary>
+    private IEnumerable<Task<ProcessActivity?>> AskMembers(ActivityQuestion question, CancellationToken cancellationToken)
+    {
+        var nodes = replicas.Permanent.Inspection.Nodes;
+        var members = nodes.PollAsync(replicas.Permanent.Settings.NodeId, CallReporter.Timeout);
+        return nodes.Ids.Select(async node =>
+        {
+            var reporter = nodes.ActorNamed(node, CallReporter.NameOf(actors.Name));
+            if (await CallReporter.AskAsync(reporter, question, cancellationToken).ConfigureAwait(false) is { } answer)
+                return answer;
+            var isMember = (await members.ConfigureAwait(false)).Any(view => view.Node.NodeId == node);
+            return isMember ? new ProcessActivity { Node = node.Value, IsSilent = true } : null;
+        });
+    }
 
     private async Task ObserveAsync(Func<Task> work, ILogger log, CancellationToken stopping)
     {

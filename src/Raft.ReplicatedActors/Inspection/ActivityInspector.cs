@@ -21,13 +21,18 @@ internal sealed class ActivityInspector(IReadOnlyList<string> names, Router rout
     public async Task<RunningCommands> GetRunningAsync(CancellationToken cancellationToken)
     {
         var answers = await AskAsync(new ActivityQuestion { Oldest = MaxOldest }, cancellationToken).ConfigureAwait(false);
-        RunningInGroup[] oldest =
-            [.. answers.Running.OrderByDescending(one => one.Age).ThenBy(one => one.Key, StringComparer.Ordinal).Take(MaxOldest)];
+        RunningInGroup[] all =
+            [.. answers.Running.OrderByDescending(one => one.Age).ThenBy(one => one.Key, StringComparer.Ordinal)];
+        RunningInGroup[] oldest = [.. all.Take(MaxOldest), .. LongestQueues.Of(all.Skip(MaxOldest))];
         return new RunningCommands(
             await FollowAsync(oldest, answers, cancellationToken).ConfigureAwait(false),
             answers.Count,
             [.. answers.Postponed.OrderBy(one => one.Key, StringComparer.Ordinal).Select(PostponedMessage.Of)],
-            SilentIn(answers));
+            SilentIn(answers))
+        {
+            SlowCount = answers.Groups.Sum(group => (long)group.Slow),
+            PostponedCount = answers.Groups.Sum(group => (long)group.Postponed),
+        };
     }
 
     /// <summary>Adds what only the leader of its group knows about an actor.</summary>
@@ -56,8 +61,13 @@ internal sealed class ActivityInspector(IReadOnlyList<string> names, Router rout
             .OrderByDescending(one => (double)one.Failed / (one.Done + one.Refused + one.Failed))
             .ThenByDescending(one => one.Percentile99)
             .ThenBy(one => $"{one.Kind}.{one.Method}", StringComparer.Ordinal);
-        return new MethodsOverview(
-            [.. methods], [.. answers.Processes.Select(one => one.Node).Order(StringComparer.Ordinal)], SilentIn(answers));
+        var nodes = answers.Processes.OrderBy(one => one.Node, StringComparer.Ordinal).ToLookup(one => one.IsSilent);
+        return new MethodsOverview([.. methods], [.. nodes[false].Select(one => one.Node)], SilentIn(answers))
+        {
+            SilentProcesses = [.. nodes[true].Select(one => one.Node)],
+            OmittedMethods = nodes[false].Where(one => one.OmittedMethods > 0).DistinctBy(one => one.Node)
+                .ToDictionary(one => one.Node, one => one.OmittedMethods, StringComparer.Ordinal),
+        };
     }
 
     /// <summary>A query waits for no command of its actor.</summary>
@@ -115,7 +125,9 @@ internal sealed class ActivityInspector(IReadOnlyList<string> names, Router rout
 
         public List<ProcessActivity> Processes { get; } = [];
 
-        public long Count => _leaders.Values.Sum(leader => (long)leader.Group.Running);
+        public IEnumerable<LedGroup> Groups => _leaders.Values.Select(leader => leader.Group);
+
+        public long Count => Groups.Sum(group => (long)group.Running);
 
         public IEnumerable<RunningInGroup> Running =>
             Processes.SelectMany(process => process.Running.Where(one => ReferenceEquals(LeaderOf(one.Group), process)));

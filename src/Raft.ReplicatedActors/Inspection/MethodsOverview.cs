@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Inspection;
@@ -7,7 +8,14 @@ namespace Raft.ReplicatedActors.Inspection;
 /// <param name="Processes">The nodes whose processes have reported their runs.</param>
 /// <param name="SilentGroups">The groups whose leader is in none of these processes, so that its runs are missing.</param>
 public sealed record MethodsOverview(
-    IReadOnlyList<MethodOverview> Methods, IReadOnlyList<string> Processes, IReadOnlyList<string> SilentGroups);
+    IReadOnlyList<MethodOverview> Methods, IReadOnlyList<string> Processes, IReadOnlyList<string> SilentGroups)
+{
+    /// <summary>The members whose runs are missing, because they have not answered in time or run an earlier release.</summary>
+    public IReadOnlyList<string> SilentProcesses { get; init; } = [];
+
+    /// <summary>For each node whose answer was cut at 96 KiB: how many methods it lacks. These have failed least.</summary>
+    public IReadOnlyDictionary<string, int> OmittedMethods { get; init; } = ReadOnlyDictionary<string, int>.Empty;
+}
 
 /// <summary>The runs of a method in the last five minutes, also those for messages, reminders and timers.</summary>
 /// <param name="Kind">The actors' kind.</param>

@@ -3,7 +3,9 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Inspection;
 
 /// <summary>What the actors of a service are doing.</summary>
-/// <param name="Oldest">The oldest commands, the oldest first; at most 50, and one for each actor.</param>
+/// <param name="Oldest">
+/// One command for each actor: the 50 oldest, the oldest first, and then up to 10 slow ones with the most calls behind them.
+/// </param>
 /// <param name="Count">The number of actors that run a command, or have one that can't begin.</param>
 /// <param name="Postponed">The postponed messages and reminders; at most 10 of each process.</param>
 /// <param name="SilentGroups">
@@ -13,7 +15,14 @@ public sealed record RunningCommands(
     IReadOnlyList<RunningCommand> Oldest,
     long Count,
     IReadOnlyList<PostponedMessage> Postponed,
-    IReadOnlyList<string> SilentGroups);
+    IReadOnlyList<string> SilentGroups)
+{
+    /// <summary>The number of slow commands, listed or not.</summary>
+    public long SlowCount { get; init; }
+
+    /// <summary>The number of postponed messages and reminders, listed or not.</summary>
+    public long PostponedCount { get; init; }
+}
 
 /// <summary>The command that an actor runs, or its next one if that can't begin.</summary>
 /// <param name="Actor">The actor.</param>

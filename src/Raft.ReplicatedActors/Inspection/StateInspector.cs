@@ -4,6 +4,7 @@ using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Inspection;
 
@@ -41,14 +42,14 @@ public sealed class StateInspector
         if (request.IsBackward) throw new ArgumentException("This search only goes forward: pass what its last page returned.");
         (request.Limit, request.OmitsRows) = (limit + 1, true);
         var (actors, last, bytes) = (new List<MatchedActor>(), default(StateMatch), 0L);
-        var states = StatesOf(kind);
+        var (states, versions) = (StatesOf(kind), _catalog.Shapes.StatesOf(KindOf(kind)));
         await foreach (var match in states.FindAsync(request, cancellationToken).ConfigureAwait(false))
         {
             if (actors.Count == limit || bytes >= PageBytes)
                 return new MatchPage(actors, Continuations.After(request, kind, last));
             if (match.Found.Problem.Length > 0) throw new ActorFailedException(ProblemOf(kind, match));
-            actors.Add(new MatchedActor(match.Found.Name, Shown(states, match)));
-            (last, bytes) = (match, bytes + match.Found.State.Length);
+            actors.Add(Shown(states, versions, match));
+            (last, bytes) = (match, bytes + match.Found.State.Length + (actors[^1].ReadableState?.Length ?? 0));
         }
 
         return new MatchPage(actors, Next: null);
@@ -114,8 +115,13 @@ public sealed class StateInspector
     }
 
     /// <summary>Only a node can rewrite a state that has rows, and it does so for a migration.</summary>
-    private static ReadOnlyMemory<byte> Shown(KindStates states, StateMatch match) =>
-        CollectionHandle.MayBeIn(match.Found.State.Span) ? match.Found.State.Memory : states.Rewrite(match);
+    private static MatchedActor Shown(KindStates states, StateVersions versions, StateMatch match)
+    {
+        var (state, shape) = CollectionHandle.MayBeIn(match.Found.State.Span)
+            ? (match.Found.State.Memory, match.Found.Shape)
+            : (states.Rewrite(match), versions.Current.Id);
+        return new MatchedActor(match.Found.Name, state) { ReadableState = EnumNames.In(state, versions, shape) };
+    }
 
     private static string ProblemOf(string kind, StateMatch match) =>
         $"{ActorKey.Of(kind, match.Found.Name)}: {match.Found.Problem}";

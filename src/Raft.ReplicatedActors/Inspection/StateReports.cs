@@ -8,7 +8,11 @@ public sealed record MatchPage(IReadOnlyList<MatchedActor> Actors, string? Next)
 /// <summary>An actor that an operator's search has found.</summary>
 /// <param name="Name">The actor's name.</param>
 /// <param name="State">The state as this build writes it. A stored collection is a text that stands for its rows.</param>
-public sealed record MatchedActor(string Name, ReadOnlyMemory<byte> State);
+public sealed record MatchedActor(string Name, ReadOnlyMemory<byte> State)
+{
+    /// <inheritdoc cref="InspectedActor.ReadableState"/>
+    public ReadOnlyMemory<byte>? ReadableState { get; init; }
+}
 
 /// <summary>An actor of an export.</summary>
 /// <param name="Name">The actor's name.</param>

@@ -252,7 +252,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
 
         protected override void End(Handled handled, ActorInstance? instance)
         {
-            (Outcome, Error, Kept) = (handled.Outcome, handled.Error, instance);
+            (Outcome, Error, Explanation, Kept) = (handled.Outcome, handled.Error, handled.Explanation, instance);
             Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
     }

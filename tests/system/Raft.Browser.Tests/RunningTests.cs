@@ -87,4 +87,22 @@ public sealed class RunningTests(Dashboard dashboard, CheckoutService service) :
         await Expect(page.Page.Locator("#running-about")).ToContainTextAsync("Unknown for bank-1");
         await page.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
     }
+
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task The_methods_say_what_they_lack_and_a_search_shows_names_of_enums()
+    {
+        const string Missing = "n3 did not answer, so its runs are missing.";
+        await service.Actors.Get<Till>("open").TellAsync(new OpenTill());
+        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/"));
+        await page.Page.RouteAsync("**/api/methods", route => route.FulfillAsync(
+            new() { Body = $$"""{"methods":[],"processes":["n1"],"silentGroups":[],"warnings":["{{Missing}}"]}""" }));
+        await page.Page.EvaluateAsync("location.hash = '#/actors/Till/open'");
+
+        await Expect(page.Page.Locator("#methods-missing")).ToHaveTextAsync(Missing);
+        await Expect(page.Page.Locator("#methods-missing")).ToBeVisibleAsync();
+        await page.Page.Locator("#actor-index").SelectOptionAsync("Mode");
+        await Expect(page.Page.Locator("#actor-list")).ToContainTextAsync("{\"Mode\":\"Open\"}");
+        await page.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
+    }
 }

@@ -45,6 +45,26 @@ public sealed class EnumNamesTests
         Assert.Equal(1, JsonElement.Parse(actor.State!.Value.Span).GetProperty("Colour").GetInt32());
     }
 
+    [Fact]
+    public async Task The_results_of_a_search_have_names_with_and_without_a_stored_collection()
+    {
+        var (walls, doors) = (new Things<Wall>(), new Things<Door>());
+        walls.Change("a", wall => wall.History.Add(wall.Colour = Colour.Green));
+        doors.Change("a", door => door.Colour = Colour.Green);
+
+        foreach (var bank in (Bank[])[walls.Bank, doors.Bank])
+        {
+            var found = Assert.Single((await bank.Inspector.States.SearchAsync("Thing", new())).Actors);
+            Assert.Equal("Green", JsonElement.Parse(found.ReadableState!.Value.Span).GetProperty("Colour").GetString());
+            Assert.Equal(1, JsonElement.Parse(found.State.Span).GetProperty("Colour").GetInt32());
+        }
+    }
+
+    public sealed class Door
+    {
+        public Colour Colour { get; set; }
+    }
+
     [JsonDerivedType(typeof(Paper), "paper")]
     public abstract record Cover;
 

@@ -74,7 +74,8 @@ function partsOf(actor, state, failed) {
   const size = exists ? sizeOf(bytes) : "no state";
   const known = commandsSince === 0
     ? "The node has handled no commands since its start."
-    : `The node remembers the commands since index ${commandsSince.toLocaleString("en")}.`;
+    : `The node remembers the commands since index ${commandsSince.toLocaleString("en")}, `
+      + "except timers' ticks that stored nothing.";
   return [
     line(`${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`, "aside"),
     ...(leaderAnswered ? [] : [line(`What it runs is unknown: ${silence}`, "problem")]),

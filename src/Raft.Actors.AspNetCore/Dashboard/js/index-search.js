@@ -105,7 +105,7 @@ function conditionOf({ name, expected }, choices, [chosen, value] = ["", ""]) {
 }
 
 /** Returns the start of a found state as one line, with the indexed member first. */
-export function summaryOf({ state, stateBytes }, index) {
+export function summaryOf({ state: stored, readableState: state = stored, stateBytes }, index) {
   if (stateBytes !== null) return "not JSON";
   const text = JSON.stringify(Object.hasOwn(state ?? {}, index) ? { [index]: null, ...state } : state).replace(
     /(?<!\\)"\$rows:[^":]+:[^":]*:-?\d+:(\d+):-?\d+"/g,

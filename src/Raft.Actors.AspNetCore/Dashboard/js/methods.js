@@ -11,27 +11,30 @@ const pause = 5000;
 export class Methods {
   #table = tableOf("method-rows", "Methods", [
     "Method", "#Per minute", "#Done", "#Refused", "#Failed", "#Median", "#99th percentile", "Last error"]);
+  #missing = make("p", { id: "methods-missing", className: "problem", hidden: true });
   #about = make("p", { id: "methods-about", className: "aside" });
 
   start() {
-    byId("methods").append(this.#table.element, this.#about);
+    byId("methods").append(this.#missing, this.#table.element, this.#about);
     byId("methods").hidden = false;
     poll(() => views.shows("methods"), () => this.#refresh(), pause);
   }
 
   async #refresh() {
     try {
-      const { methods, processes, silentGroups } = await get("methods");
-      const missing = silentGroups.length > 0 ? `Not counted for ${silentGroups.join(", ")}: ${silence} ` : "";
+      const { methods, processes, silentGroups, warnings = [] } = await get("methods");
+      const missing = silentGroups.length > 0 ? [`Not counted for ${silentGroups.join(", ")}: ${silence}`] : [];
       const where = processes.length > 0 ? `Runs in ${processes.join(", ")}. ` : "";
-      this.#draw(methods, `${missing}${where}Durations are those of the handlers, without queue and commit.`);
+      this.#draw(methods, `${where}Durations are those of the handlers, without queue and commit.`, [...warnings, ...missing]);
     } catch (e) {
       this.#draw([], e.message);
     }
   }
 
-  #draw(methods, about) {
+  #draw(methods, about, missing = []) {
     renew(this.#table.rows, methods.map(rowOf));
+    say(this.#missing, missing.join(" "));
+    this.#missing.hidden = missing.length === 0;
     say(this.#about, about);
   }
 }

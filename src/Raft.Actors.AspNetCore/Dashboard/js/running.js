@@ -47,7 +47,9 @@ export class Running {
 }
 
 function aboutOf({ commands, count, silentGroups }) {
-  const shown = count > commands.length ? `The oldest ${commands.length} of ${count.toLocaleString("en")} are shown. ` : "";
+  const shown = count > commands.length
+    ? `${commands.length} of ${count.toLocaleString("en")} are shown: the oldest, and slow ones with the longest queues. `
+    : "";
   if (silentGroups.length > 0) return `${shown}Unknown for ${silentGroups.join(", ")}: ${silence}`;
   return count === 0 ? "No command is running." : shown;
 }

@@ -98,6 +98,9 @@ internal static class KindsCommand
     {
         var answer = await call.ShowAsync<MethodsAnswer>("/api/methods", RunningText.Write, stop).ConfigureAwait(false);
         RequireLeaders(answer.SilentGroups);
+        if (answer.SilentProcesses.Count == 0) return;
+        var names = Readable.Printable(string.Join(", ", answer.SilentProcesses));
+        throw new CommandFailedException($"the list lacks the runs of {names}.", ExitCode.NotNow);
     }
 
     private static void RequireLeaders(IReadOnlyList<string> silentGroups)

@@ -263,7 +263,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         }
         catch (ActorFailedException e) when (Catalog.KindOf(Callee<TActor>.Type).ExceptionOf(e, message.GetType()) is { } own)
         {
-            throw own;
+            throw FailureTexts.OfCallee(own, Catalog.KindOf(Callee<TActor>.Type), name);
+        }
+        catch (Exception e) when (e is ActorFailedException or ActorRefusedException)
+        {
+            FailureTexts.OfCallee(e, Catalog.KindOf(Callee<TActor>.Type), name);
+            throw;
         }
     }
 

@@ -12,6 +12,9 @@ internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = n
     /// <summary>The type and the message of an exception, which callers are not told; null if there was none.</summary>
     public string? Error { get; init; }
 
+    /// <summary>The exception with where it came from, which is never stored; null if the outcome says all.</summary>
+    public string? Explanation { get; init; }
+
     /// <summary>The stored collections of that state; null for none.</summary>
     public ActorRows? Rows { get; init; }
 }

@@ -38,7 +38,10 @@ internal static class HandlerFailure
         if (job.Catalog.HotReload?.Refusal is { } edited) return new Handled(Outcomes.Unreadable(edited));
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
-            return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
+            return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback })
+            {
+                Explanation = FailureTexts.Of(failure),
+            };
 
         // During a deploy, a follower meets this in each query that the leader then answers.
         if (job.IsQuery && passed is { Setback: Setback.Unsupported } && failure.InnerException is null)
@@ -53,7 +56,11 @@ internal static class HandlerFailure
             ? HandlerExceptions.Describe(failure)
             : passed?.Thrown;
         outcome.Setback = passed?.Setback ?? (IsReadable(job) ? Setback.None : Setback.Unsupported);
-        return new Handled(outcome) { Error = passed is null ? $"{failure.GetType().Name}: {failure.Message}" : null };
+        return new Handled(outcome)
+        {
+            Error = passed is null ? $"{failure.GetType().Name}: {failure.Message}" : null,
+            Explanation = FailureTexts.Of(failure),
+        };
     }
 
     /// <summary>Whether the message can be read. The type of an exception does not tell: a handler may throw any.</summary>

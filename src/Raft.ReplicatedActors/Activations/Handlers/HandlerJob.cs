@@ -172,6 +172,9 @@ internal abstract class HandlerJob(
     /// <summary>Once the job has ended: the exception of its handler, for operators; null if there was none.</summary>
     public string? Error { get; protected set; }
 
+    /// <inheritdoc cref="Handled.Explanation"/>
+    public string? Explanation { get; protected set; }
+
     /// <summary>Whether the runner has called <see cref="Run"/>.</summary>
     public bool HasBegun => _hasBegun;
 
@@ -352,7 +355,7 @@ internal abstract class HandlerJob(
     /// <summary>Once the job has ended: why it has no result, for operators; null if it has one.</summary>
     public string? DescribeFailure() => Outcome.HasResult
         ? null
-        : Error ?? (Outcome.Thrown is { } passed ? $"{passed.Type}: {passed.Message}" : Outcome.Refused + Outcome.Failed);
+        : Explanation ?? (Outcome.Thrown is { } passed ? $"{passed.Type}: {passed.Message}" : Outcome.Refused + Outcome.Failed);
 
     public void DiscardRows() => _rows = null;
 

@@ -18,6 +18,9 @@ internal sealed class ActivityReporter(Func<TimeSpan> clock, Func<TimeSpan> upti
     /// <summary>An answer fits the smallest frame that a transport has by default.</summary>
     public const int MaxBytes = 96 << 10;
 
+    /// <summary>The room for the number of the methods that don't fit.</summary>
+    private const int CountBytes = 6;
+
     /// <summary>A state machine that is busy must not hide the others.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
 
@@ -34,7 +37,7 @@ internal sealed class ActivityReporter(Func<TimeSpan> clock, Func<TimeSpan> upti
     {
         var parts = await AskLeadersAsync(question).ConfigureAwait(false);
         var answer = new ProcessActivity { Node = node, Groups = { parts.SelectMany(part => part.Groups) } };
-        var room = MaxBytes - answer.CalculateSize();
+        var room = MaxBytes - answer.CalculateSize() - CountBytes;
         void Fill<T>(RepeatedField<T> field, IEnumerable<T> items)
             where T : IMessage =>
             field.Add(items.TakeWhile(item => (room -= CodedOutputStream.ComputeMessageSize(item) + 1) >= 0));
@@ -44,8 +47,12 @@ internal sealed class ActivityReporter(Func<TimeSpan> clock, Func<TimeSpan> upti
         Fill(answer.Running, running[true]);
         Fill(answer.Postponed, postponed.Take(TermReport.MaxPostponed));
         Fill(answer.Runs, parts.SelectMany(part => part.Runs));
-        Fill(answer.Running, running[false].OrderByDescending(one => one.Age).Take(question.Oldest));
-        if (question.Methods) Fill(answer.Methods, Methods.Report(clock(), uptime()).OrderByDescending(one => one.Calls.Failed));
+        var oldest = running[false].OrderByDescending(one => one.Age).Take(question.Oldest);
+        Fill(answer.Running, LongestQueues.Of(running[false]).Union(oldest));
+        if (!question.Methods) return answer;
+        MethodCalls[] methods = [.. Methods.Report(clock(), uptime()).OrderByDescending(one => one.Calls.Failed)];
+        Fill(answer.Methods, methods);
+        answer.OmittedMethods = methods.Length - answer.Methods.Count;
         return answer;
     }
 

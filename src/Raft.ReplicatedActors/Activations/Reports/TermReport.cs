@@ -39,9 +39,13 @@ internal sealed class TermReport(CommandSequencer sequencer, HandlerScheduler sc
         if (question.Methods) return answer;
         Activation[] busy = [.. sequencer.Activations.All.Where(IsBusy)];
         var named = question.Actors.Select(sequencer.Activations.Find).OfType<Activation>().Where(IsBusy);
-        group.Running = busy.Length;
-        answer.Running.Add(named.Union(busy.OrderBy(SinceOf).Take(question.Oldest)).Select(Describe));
-        answer.Postponed.Add(sequencer.CrashLoopGuard.Postponed.Current()
+        Activation[] slow = [.. busy.Where(IsSlow)];
+        PostponedInGroup[] postponed = [.. sequencer.CrashLoopGuard.Postponed.Current()];
+        (group.Running, group.Slow, group.Postponed) = (busy.Length, slow.Length, postponed.Length);
+        var mostAwaited = slow.Where(one => BehindOf(one) > 0).OrderByDescending(BehindOf)
+            .Take(Math.Min(question.Oldest, LongestQueues.Max));
+        answer.Running.Add(named.Union(busy.OrderBy(SinceOf).Take(question.Oldest)).Union(mostAwaited).Select(Describe));
+        answer.Postponed.Add(postponed
             .OrderByDescending(one => question.Actors.Contains(one.Key))
             .Take(MaxPostponed)
             .Select(one => new PostponedInGroup(one) { Group = Group }));
@@ -50,6 +54,8 @@ internal sealed class TermReport(CommandSequencer sequencer, HandlerScheduler sc
     }
 
     private static bool IsBusy(Activation activation) => activation.Running is not null || activation.Queued > 0;
+
+    private static int BehindOf(Activation activation) => activation.Queued - (activation.Running is null ? 1 : 0);
 
     /// <summary>A call within a transaction goes before the commands that wait.</summary>
     private static ActorJob NextOf(Activation activation) =>
@@ -77,21 +83,26 @@ internal sealed class TermReport(CommandSequencer sequencer, HandlerScheduler sc
     private TimeSpan SinceOf(Activation activation) =>
         activation.Running?.StartedAt ?? activation.BlockedAt ?? scheduler.Turns.Now;
 
+    private bool IsSlow(Activation activation)
+    {
+        var (age, limit) = (scheduler.Turns.Now - SinceOf(activation), scheduler.Host.HandlerTimeout);
+        return age >= SlowAfter || (limit > TimeSpan.Zero && age >= limit / 3);
+    }
+
     private RunningInGroup Describe(Activation activation)
     {
         var job = activation.Running ?? NextOf(activation);
         var (wait, awaited) = activation.Running is null ? WaitOfNext(job) : WaitOfRunning(job);
-        var (age, limit) = (scheduler.Turns.Now - SinceOf(activation), scheduler.Host.HandlerTimeout);
         return new RunningInGroup
         {
             Group = Group,
             Key = activation.Key,
             Method = job.MethodName,
-            Age = age.Ticks,
-            IsSlow = age >= SlowAfter || (limit > TimeSpan.Zero && age >= limit / 3),
+            Age = (scheduler.Turns.Now - SinceOf(activation)).Ticks,
+            IsSlow = IsSlow(activation),
             Wait = wait,
             Awaited = { awaited.Distinct().Take(MaxAwaited) },
-            Behind = activation.Queued - (activation.Running is null ? 1 : 0),
+            Behind = BehindOf(activation),
         };
     }
 

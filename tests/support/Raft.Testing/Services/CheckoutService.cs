@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Search;
 
 namespace Raft.Testing.Services;
 
@@ -49,7 +50,7 @@ public enum TillMode
     Open,
 }
 
-public sealed record TillState(TillMode Mode = TillMode.Closed);
+public sealed record TillState([property: Indexed] TillMode Mode = TillMode.Closed);
 
 public sealed class Till : ReplicatedActor<TillState>
 {

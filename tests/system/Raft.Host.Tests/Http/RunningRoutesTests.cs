@@ -102,6 +102,48 @@ public sealed class RunningRoutesTests(CheckoutService service) : IClassFixture<
     }
 
     [Fact]
+    public void The_doctor_begins_with_what_holds_up_the_most_and_counts_the_rest()
+    {
+        static RunningCommand Of(string name, int behind = 0) =>
+            new(new("Till", name), "g", "Pay", TimeSpan.FromSeconds(20), IsSlow: true, CommandWait.Code, [], behind);
+        RunningCommand[] oldest = [.. "abcde".Select(name => Of($"{name}")), Of("hot", 20) with { Chain = [Of("culprit")] }];
+        var reminder = new PostponedMessage(new("Till", "e"), "Pay", "count", DateTimeOffset.UnixEpoch, "It crashed.");
+        var running = new RunningCommands(oldest, Count: 9, [.. Enumerable.Repeat(reminder, 6)], SilentGroups: [])
+        {
+            SlowCount = 9,
+            PostponedCount = 12,
+        };
+
+        string[] findings = [.. RunningFindings.Of(running).Select(one => one.What)];
+
+        Assert.Matches("^Till culprit .* It holds up Till hot. 20 calls are queued.$", findings[0]);
+        Assert.StartsWith("Till a ", findings[1], StringComparison.Ordinal);
+        Assert.Equal("And 3 more commands are slow.", findings[5]);
+        Assert.Equal("And 7 more messages or reminders are postponed.", findings[^1]);
+    }
+
+    [Fact]
+    public void The_methods_name_a_process_whose_answer_was_cut()
+    {
+        using var output = new StringWriter();
+        var overview = new MethodsOverview([], ["n1"], []) { OmittedMethods = new Dictionary<string, int> { ["n1"] = 40 } };
+
+        RunningText.Write(output, MethodsAnswer.Of(overview));
+
+        Assert.Contains("n1 was too large, so it lacks the 40 methods with", $"{output}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_search_shows_enums_by_their_names()
+    {
+        await service.Actors.Get<Till>("open").TellAsync(new OpenTill());
+
+        var found = await RunAsync("kinds", "Till", "--by", "Mode", "--prefix", "open");
+
+        Assert.Matches("(?m)^open +\"?Open\"? +.*\"Open\"", found.Output);
+    }
+
+    [Fact]
     public void A_postponed_reminder_is_not_shown_as_due_and_a_silent_group_not_as_idle()
     {
         using var output = new StringWriter();

@@ -1,8 +1,10 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Reports;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -77,6 +79,22 @@ public sealed class MethodFigureTests : WorkerTests
     }
 
     [Fact]
+    public async Task An_answer_that_is_cut_counts_the_methods_that_it_lacks()
+    {
+        Take(TimeSpan.Zero);
+        _ = Get("ann").AskAsync(new Add(1));
+        _ = Get("bob").AskAsync(new Look(Script((_, _) => throw new IOException("No disk."))));
+        Assert.Empty((await Bank.Inspector.GetMethodsAsync()).OmittedMethods);
+
+        // The node's name leaves room for one method.
+        var node = new string('n', ActivityReporter.MaxBytes - 100);
+        var inspector = new ActivityInspector(["g-0"], Routers.Of([Bank]), (question, _) => [Bank.ReportAsync(question, node)]);
+        var overview = await inspector.GetMethodsAsync(CancellationToken.None);
+
+        Assert.Equal(("Look", 2), (Assert.Single(overview.Methods).Method, overview.OmittedMethods[node]));
+    }
+
+    [Fact]
     public async Task A_run_is_forgotten_after_five_minutes_and_so_is_its_error()
     {
         _ = WorkAsync("ann", (_, _) => throw new IOException("No disk."));
@@ -105,6 +123,69 @@ public sealed class MethodFigureTests : WorkerTests
         Assert.Equal((1, 1, "ann"), (method.Done, method.Failed, method.LastFailed));
         Assert.Contains("HandlerTimeout", method.LastError, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Operators_see_inner_exceptions_even_behind_a_long_message_but_nothing_stores_them()
+    {
+        var message = new string('x', 500);
+        Send((_, _) => throw new InvalidOperationException(message, new IOException("No disk.")));
+
+        var shown = $"InvalidOperationException: {message[..173]}… ---> IOException: No disk.";
+        Assert.Equal(shown, await LastErrorOfAsync("ann"));
+        Assert.Equal(shown, Assert.Single(await MethodsAsync()).LastError);
+        Assert.Equal($"InvalidOperationException: {message}", Assert.Single(Failed()).Error);
+    }
+
+    [Fact]
+    public async Task Operators_see_which_callee_has_thrown_or_refused_but_the_caller_does_not()
+    {
+        var broken = new Work(Script((_, _) => throw new IOException("No disk.")));
+        var passed = WorkAsync("ann", (_, context) => context.Get<Worker>("bob").AskAsync(broken));
+        var refused = WorkAsync("cat", async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(-1))}");
+        _ = WorkAsync("dan", async (_, context) =>
+        {
+            try
+            {
+                return await context.Get<Worker>("eve").AskAsync(broken);
+            }
+            catch (ActorFailedException e)
+            {
+                throw new InvalidOperationException("Not paid.", e);
+            }
+        });
+
+        Assert.Equal("In its call of Worker bob: IOException: No disk.", await LastErrorOfAsync("ann"));
+        Assert.Equal("In its call of Worker bob: There is not enough.", await LastErrorOfAsync("cat"));
+        Assert.Equal(
+            "InvalidOperationException: Not paid. ---> In its call of Worker eve: IOException: No disk.",
+            await LastErrorOfAsync("dan"));
+        Assert.Equal("IOException: No disk.", await LastErrorOfAsync("eve"));
+        Assert.DoesNotContain("bob", Thrown<ActorFailedException>(passed), StringComparison.Ordinal);
+        Assert.Equal("There is not enough.", Thrown<ActorRefusedException>(refused));
+    }
+
+    [Theory]
+    [InlineData(true, "IOException: No disk.")]
+    [InlineData(false, "HandlerTimeout")]
+    public async Task A_tick_that_throws_or_exceeds_its_time_is_a_failure_of_its_method(bool throws, string error)
+    {
+        var tick = Script((_, _) => throws ? throw new IOException("No disk.") : new TaskCompletionSource<string>().Task);
+        Now(WorkAsync("ann", (state, context) =>
+        {
+            context.StartTimer("tick", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10), new Work(tick));
+            return Task.FromResult($"{++state.Count}");
+        }));
+        Pass(TimeSpan.FromSeconds(1));
+        Pass(TimeSpan.FromSeconds(31));
+
+        var method = Assert.Single(await MethodsAsync());
+
+        Assert.Equal((1, 1, "ann"), (method.Done, method.Failed, method.LastFailed));
+        Assert.Contains(error, method.LastError, StringComparison.Ordinal);
+    }
+
+    private async Task<string?> LastErrorOfAsync(string name) =>
+        (await Bank.Inspector.FindAsync("Worker", name)).Commands[0].Error;
 
     private async Task<IReadOnlyList<MethodOverview>> MethodsAsync() => (await Bank.Inspector.GetMethodsAsync()).Methods;
 

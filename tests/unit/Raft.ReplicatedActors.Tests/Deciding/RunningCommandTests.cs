@@ -120,6 +120,22 @@ public sealed class RunningCommandTests : WorkerTests
     }
 
     [Fact]
+    public async Task Older_harmless_commands_do_not_hide_one_with_a_queue_nor_its_cause()
+    {
+        for (var i = 0; i < 70; i++) Relay($"harmless {i}");
+        Pass(TimeSpan.FromSeconds(1));
+        Relay("hot", "culprit");
+        for (var i = 0; i < 20; i++) _ = Get("hot").AskAsync(new Add(1));
+        Pass(TimeSpan.FromSeconds(10));
+
+        var running = await RunningAsync();
+
+        Assert.Equal((51, 72), (running.Oldest.Count, running.SlowCount));
+        var hot = running.Oldest[^1];
+        Assert.Equal(["hot Work Call culprit 20", "culprit Work Code  0"], hot.Chain.Prepend(hot).Select(Describe));
+    }
+
+    [Fact]
     public async Task A_group_without_a_leader_is_unknown_and_not_idle()
     {
         Relay("ann");

@@ -159,9 +159,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public Task<decimal> BalanceOfAsync(string name) => this[name].AskAsync(new GetBalance());
 
     /// <summary>Asks the process what its handlers do.</summary>
-    public async Task<ProcessActivity?> ReportAsync(ActivityQuestion question)
+    public async Task<ProcessActivity?> ReportAsync(ActivityQuestion question, string node = "n1")
     {
-        var answer = _host.Activity!.ReportAsync("n1", question);
+        var answer = _host.Activity!.ReportAsync(node, question);
         _node?.Run();
         return await answer;
     }

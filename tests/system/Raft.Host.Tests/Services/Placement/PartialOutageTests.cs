@@ -41,6 +41,27 @@ public sealed class PartialOutageTests
             run => Assert.Contains($"incomplete: there is no response from {down}.", run.EndedWith(ExitCode.NotNow).Error));
     }
 
+    [Theory]
+    [InlineData(true, 4)]
+    [InlineData(false, 3)]
+    public async Task The_methods_name_a_process_that_is_down_until_it_is_no_member(bool hasPlacement, int last)
+    {
+        await using var fleet = new Fleet { Options = (_, raft) => raft.Placement = hasPlacement };
+        await fleet.StartAsync([.. Enumerable.Range(1, last)]);
+        if (hasPlacement) await fleet.SettlesAsync(status => status.Processes.Count == last);
+        Task<CommandRun> MethodsAsync(Func<CommandRun, bool> until) =>
+            Eventually.GetAsync(() => RunAsync(fleet, "kinds --methods"), until);
+        await MethodsAsync(run => run.Error.Length == 0);
+
+        await fleet.StopAsync(last);
+
+        var lacking = await MethodsAsync(run => run.Error.Contains($"lacks the runs of n{last}.", StringComparison.Ordinal));
+        Assert.Contains($"n{last} did not answer, so its runs are missing.", lacking.EndedWith(ExitCode.NotNow).Output);
+        if (hasPlacement) return;
+        await fleet[1].ChangeMembersAsync(MembersChange.Remove(new($"n{last}")));
+        Assert.DoesNotContain($"n{last}", (await MethodsAsync(run => run.Error.Length == 0)).Output);
+    }
+
     [Fact]
     public async Task Simultaneous_drains_leave_enough_processes_and_nobody_changes_members_by_hand()
     {
