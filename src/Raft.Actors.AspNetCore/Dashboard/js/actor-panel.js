@@ -3,7 +3,7 @@ import { get, parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, renew, tableOf } from "./dom.js";
 import { chainOf, silence } from "./running.js";
-import { durationOf, latencyOf } from "./time.js";
+import { dateAndTime, durationOf, latencyOf } from "./time.js";
 
 const maxFailed = 20;
 const senders = { caller: "a caller", actor: "an actor", reminder: "a reminder" };
@@ -100,10 +100,10 @@ function remindersOf({ reminders, postponed = [] }) {
   const pending = reminders.filter(({ name }) => !postponed.some(({ reminder }) => reminder === name));
   const lines = [
     ...postponed.map(({ method, reminder, until, why }) =>
-      line(`${reminder ?? `A message ${method}`} is postponed until ${new Date(until).toLocaleString()}. ${why}`, "problem")),
+      line(`${reminder ?? `A message ${method}`} is postponed until ${dateAndTime(until)}. ${why}`, "problem")),
     ...pending.map(({ name, dueInSeconds, dueAt, periodSeconds }) =>
       line(`${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
-        + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")
+        + (dueAt ? `, at ${dateAndTime(dueAt)}` : "")
         + (periodSeconds ? `, every ${durationOf(Math.round(periodSeconds * 1000))}` : ""))),
   ];
   return reminders.length > 0 ? [heading("Reminders"), ...lines] : lines;
