@@ -10,7 +10,8 @@ namespace Raft.ReplicatedActors;
 
 /// <summary>
 /// Notices that hot reload has changed the members of an actor, or of a type that is stored or sent. Many caches describe those,
-/// and would drop a new member, so from then on the process refuses all calls (docs/debugging.md). Thread-safe.
+/// and would drop a new member, so from then on the process refuses all calls (docs/debugging.md). So it does after an edit of
+/// code on which stored data depends, because only a start compares that code with the data. Thread-safe.
 /// </summary>
 /// <param name="outlineOf">Describes the members of a type, or returns null if it can't be edited.</param>
 internal sealed class HotReload(Func<Type, string?> outlineOf)
@@ -21,9 +22,10 @@ internal sealed class HotReload(Func<Type, string?> outlineOf)
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<Type, string?> _outlines = new();
     private readonly Dictionary<Module, AddedFields> _modules = [];
+    private readonly Dictionary<(string Subject, ulong Hash), WatchedCode> _code = [];
     private volatile string? _refusal;
 
-    /// <summary>Why no call may run, as a sentence; null while all types are as they were.</summary>
+    /// <summary>Why no call may run, as a sentence; null while all types and all watched code are as they were.</summary>
     public string? Refusal => _refusal;
 
     /// <summary>Called by hot reload, after it has applied an edit and cleared the caches of reflection.</summary>
@@ -42,24 +44,40 @@ internal sealed class HotReload(Func<Type, string?> outlineOf)
         }
     }
 
+    /// <summary>Remembers code on which stored data depends.</summary>
+    /// <param name="subject">What the code is of, for the refusal.</param>
+    /// <param name="hash">Hashes the code as it is now, and adds the methods that it has read to a set.</param>
+    public void WatchCode(string subject, Func<ISet<MethodBase>, ulong> hash)
+    {
+        var code = new WatchedCode(hash);
+        lock (_lock) _code.TryAdd((subject, code.FirstHash), code);
+    }
+
     public void Review()
     {
         foreach (var (type, outline) in _outlines)
         {
             if (outline is not null && outline != outlineOf(type)) Refuse(type);
         }
+
+        lock (_lock) LookAtCode(_ => true);
     }
 
     /// <summary>
     /// Called when a value has been written. Edited code runs before <see cref="UpdateApplication"/> is called, and may have
-    /// filled a new field already. A debugger leaves no such time, and would stop at the exception of each look.
+    /// filled a new field or computed another value already. A debugger leaves no such time, and would stop at the exception of
+    /// each look.
     /// </summary>
-    /// <exception cref="ActorDefinitionException">The bytes may lack a member.</exception>
+    /// <exception cref="ActorDefinitionException">The bytes may lack a member, or not fit the stored data.</exception>
     public void RequireUnchanged()
     {
         if (!Debugging.OfProcess.IsOn)
         {
-            lock (_lock) LookForFields();
+            lock (_lock)
+            {
+                LookForFields();
+                LookAtCode(code => code.HasNewBodies());
+            }
         }
 
         if (Refusal is { } why) throw new ActorDefinitionException(why);
@@ -82,6 +100,16 @@ internal sealed class HotReload(Func<Type, string?> outlineOf)
         }
     }
 
-    private void Refuse(Type changed) => _refusal ??=
-        $"Hot reload has changed the members of {changed.Name}, so restart the application (Ctrl+R in dotnet watch).";
+    private void LookAtCode(Func<WatchedCode, bool> isDue)
+    {
+        foreach (var ((subject, _), code) in _code)
+        {
+            if (_refusal is null && isDue(code) && code.Hash() != code.FirstHash) Refuse($"the code of {subject}");
+        }
+    }
+
+    private void Refuse(Type changed) => Refuse($"the members of {changed.Name}");
+
+    private void Refuse(string changed) =>
+        _refusal ??= $"Hot reload has changed {changed}, so restart the application (Ctrl+R in dotnet watch).";
 }

@@ -39,5 +39,10 @@ internal static class ActorOutline
 
     private static string Describe(ISymbol symbol) => $"{symbol.DeclaredAccessibility} {symbol.ToDisplayString(Format)} "
         + string.Concat(((symbol as IMethodSymbol)?.Parameters.AsEnumerable<ISymbol>() ?? []).Append(symbol)
-            .SelectMany(one => one.GetAttributes()));
+            .SelectMany(one => one.GetAttributes()))
+        + (symbol.Has("Indexed") ? CodeOf(symbol) : "");
+
+    /// <summary>Only a start builds an index again. The library notices an edit of the methods that the member calls.</summary>
+    private static string CodeOf(ISymbol member) => string.Join(
+        " ", member.DeclaringSyntaxReferences.SelectMany(one => one.GetSyntax().DescendantTokens()).Select(token => token.Text));
 }

@@ -135,7 +135,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         if (kind.Factory.StateType != state)
             throw new ActorDefinitionException($"The state of {kind.Name} is {kind.Factory.StateType.Name}, not {state.Name}.");
         await AwaitLeaderAsync(slot: 0, cancellationToken).ConfigureAwait(false);
-        return new KindStates(router, catalog.Shapes.StatesOf(kind)) { Guard = (Filters, kind.Actor), Client = this };
+        return new KindStates(router, catalog.Shapes.StatesOf(kind))
+        {
+            Guard = (Filters, kind.Actor),
+            Client = this,
+            HotReload = catalog.HotReload,
+        };
     }
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)

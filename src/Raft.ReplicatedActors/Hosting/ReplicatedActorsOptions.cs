@@ -333,6 +333,7 @@ public sealed class ReplicatedActorsOptions
         // A wrong [StateVersion] must stop the start, not each call.
         foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);
         foreach (var kind in _kinds) catalog.Shapes.IndexesOf(kind);
+        if (HotReload is { } edits) _kinds.ForEach(kind => DependedCode.Watch(edits, kind, catalog.Shapes));
 
         // The report at the start must know the types of effects before the first one is delivered.
         foreach (var receiver in _receivers.Values) catalog.Shapes.Of(ShapeRole.Effect, "", receiver.Effect);

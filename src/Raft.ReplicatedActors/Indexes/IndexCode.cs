@@ -18,7 +18,8 @@ namespace Raft.ReplicatedActors.Indexes;
 /// overrides and initializers, and leaves out the tokens and generated names that any edit of an assembly changes.
 /// </summary>
 /// <param name="shape">The shape of the state.</param>
-internal sealed class IndexCode(Shape shape)
+/// <param name="methods">Gets the methods whose code is hashed.</param>
+internal sealed class IndexCode(Shape shape, ISet<MethodBase>? methods = null)
 {
     private const int MaxMembers = 10_000;
     private const int MaxTypes = 500;
@@ -65,12 +66,12 @@ internal sealed class IndexCode(Shape shape)
     }
 
     /// <summary>Returns a number that changes with a state's shape, its migrations and its computed members.</summary>
-    public static ulong DefinitionOf(StateVersions states)
+    public static ulong DefinitionOf(StateVersions states, ISet<MethodBase>? methods = null)
     {
         var definition = states.Current.Id;
         void Include(MethodInfo method, string? name, IEnumerable<MethodInfo> migrations)
         {
-            var code = new IndexCode(states.Current.Shape);
+            var code = new IndexCode(states.Current.Shape, methods);
             if (name is not null) code.Add(name);
             code.Add(method, migrations);
             definition ^= code._hash.GetCurrentHashAsUInt64();
@@ -83,6 +84,13 @@ internal sealed class IndexCode(Shape shape)
         foreach (var getter in getters.DistinctBy(one => (one.DeclaringType, one.MetadataToken)))
             Include(getter, $"{StoredName.Of(getter.DeclaringType!).Local}.{getter.Name}", []);
         return definition;
+    }
+
+    /// <summary>Hashes only the code behind a member, without the values of static fields.</summary>
+    public ulong HashOf(MemberInfo member, IEnumerable<MethodInfo> migrations)
+    {
+        Add(member, migrations);
+        return _hash.GetCurrentHashAsUInt64();
     }
 
     public void Add(string? text) => _hash.Append(Encoding.UTF8.GetBytes($"{text}\n"));
@@ -183,6 +191,7 @@ internal sealed class IndexCode(Shape shape)
 
     private void Add(Instruction instruction)
     {
+        methods?.Add(instruction.Method);
         Add(instruction.Code.Name);
         if (instruction.Code.Name!.Split('.')[0] is "stelem" or "ldelema") _filled.Add(typeof(Array));
         if (instruction.Member is { } member) Refer(member);

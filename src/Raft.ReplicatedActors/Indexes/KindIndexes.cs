@@ -23,6 +23,9 @@ internal sealed class KindIndexes
     /// <summary>Ordered by their ids, as their entries are.</summary>
     public IReadOnlyList<StateIndex> All => Ordered;
 
+    /// <summary>Unlike <see cref="All"/>, this does not fix the ids, so the start may use it.</summary>
+    public IReadOnlyList<StateIndex> Declared => _all;
+
     private StateIndex[] Ordered => field ??= [.. _all.OrderBy(index => index.Id, StringComparer.Ordinal)];
 
     public StateIndex? Find(string name) => Array.Find(_all, index => index.Name == name);

@@ -27,7 +27,7 @@ internal sealed class StateIndex
     public StateIndex(string kind, MemberInfo member, int version, StateVersions states)
     {
         (Name, Title) = (member.Name, $"{kind}.{member.Name}");
-        var (type, source) = member switch
+        (var type, Source) = member switch
         {
             FieldInfo { IsStatic: false } field => (field.FieldType, member),
             PropertyInfo { GetMethod: { IsStatic: false } get } when get.GetParameters() is [] => (get.ReturnType, get),
@@ -42,7 +42,7 @@ internal sealed class StateIndex
 
         var code = new IndexCode(states.Current.Shape);
         code.Add($"{Title} {version} {states.Current.Version} {HasElements} {string.Join(' ', _parts.Select(one => one.Order))}");
-        code.Add(source, states.Migrations.Select(migration => migration.Method));
+        code.Add(Source, states.Migrations.Select(migration => migration.Method));
         MayVary = code.MayVary;
         _id = code.Outside is not { } outside ? new Lazy<string>(code.Complete) : throw Unfit(
             $"it depends on {outside}, which can change while the stored state does not. Index what is stored, and compare in "
@@ -57,6 +57,9 @@ internal sealed class StateIndex
 
     /// <summary>The kind and the name.</summary>
     public string Title { get; }
+
+    /// <summary>The field, or the getter.</summary>
+    public MemberInfo Source { get; }
 
     /// <summary>Differs between two builds unless they compute the same entries.</summary>
     public string Id => _id.Value;

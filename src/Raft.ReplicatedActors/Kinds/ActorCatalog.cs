@@ -148,7 +148,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         return call;
     }
 
-    /// <exception cref="ActorDefinitionException">Hot reload has changed a type that the catalog describes.</exception>
+    /// <exception cref="ActorDefinitionException">Hot reload has changed what the catalog describes.</exception>
     public void RequireUnedited()
     {
         if (HotReload?.Refusal is { } why) throw new ActorDefinitionException(why);

@@ -330,6 +330,9 @@ public sealed class ActorGeneratorTests
     [InlineData("int Count)", "int Count, int More = 0)", true)]
     [InlineData("public int Sum", "public long Sum", true)]
     [InlineData("public int Size", "[Raft.ReplicatedActors.Search.Indexed] public int Size", true)]
+    [InlineData("=> Size;", "=> Size * 2;", true)]
+    [InlineData("=> Size;", "=>  Size; // a remark\n", false)]
+    [InlineData("=> Size + 1;", "=> Size + 2;", false)]
     [InlineData("{ Open }", "{ Open, Paid }", true)]
     [InlineData("{ Task<Added> Add", "{ [Transaction] Task<Added> Add", true)]
     public void Only_an_edit_of_what_is_stored_or_sent_changes_the_attributes_of_the_assembly(string old, string edit, bool does)
@@ -340,7 +343,8 @@ public sealed class ActorGeneratorTests
             enum Phase { Open }
             class Line { public int Sum { get; set; } = 1; /*Line*/ }
             class Other { /*Other*/ }
-            class S { public List<Line> Lines = []; public Phase Phase; public int Size { get; set; } /*State*/ }
+            class Sized { public int Size { get; set; } [Raft.ReplicatedActors.Search.Indexed] public int Total => Size; }
+            class S : Sized { public List<Line> Lines = []; public Phase Phase; public int Next => Size + 1; /*State*/ }
             class Cart : ReplicatedActor<S>, ICart { public async Task<Added> Add(Line line) => new(State.Lines.Count); /*Cart*/ }
             """;
         static string AttributesOf(string source) => string.Concat(Generate(source).Assembly.GetAttributes());

@@ -37,6 +37,9 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
     /// <summary>The client of the references in the states.</summary>
     public IActorClient? Client { get; init; }
 
+    /// <inheritdoc cref="ActorCatalog.HotReload"/>
+    public HotReload? HotReload { get; init; }
+
     /// <inheritdoc cref="SearchStates.NeedsMigration"/>
     public bool NeedsMigration { get; init; }
 
@@ -167,8 +170,11 @@ internal sealed class KindStates(Router router, StateVersions versions) : IKindS
                 + $"prefix in the state, index the tuple (prefix, {search.Index}), and search it with For.");
     }
 
-    private SearchStates Completed(SearchStates search) =>
-        new(search) { Kind = Kind, Shape = Shape, NeedsMigration = NeedsMigration };
+    private SearchStates Completed(SearchStates search)
+    {
+        HotReload?.RequireUnchanged();
+        return new(search) { Kind = Kind, Shape = Shape, NeedsMigration = NeedsMigration };
+    }
 
     private StatePages PagesOf(SearchStates search) =>
         new(router, Guard is var (filters, actor) ? FilteredReads.Searching(filters, actor, search) : null);

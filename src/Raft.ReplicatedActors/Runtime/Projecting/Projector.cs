@@ -45,7 +45,7 @@ internal sealed class Projector
     {
         (_name, _client, _process, _awaitChange) = (projection.Name, client, process, projection.AwaitChange);
         var versions = client.Catalog.Shapes.StatesOf(client.Catalog.KindOf(projection.Actor));
-        _states = new KindStates(client.Router, versions) { Client = client };
+        _states = new KindStates(client.Router, versions) { Client = client, HotReload = client.Catalog.HotReload };
         _definition = IndexCode.DefinitionOf(versions);
         (_log, _receiver) = (new ProjectionLog(client, process, _name), new ProjectionReceiver(projection, process, timeout));
     }
@@ -226,6 +226,9 @@ internal sealed class Projector
         var version = _log.NextVersion();
         await _log.SaveAsync().ConfigureAwait(false);
         await _receiver.CallAsync((one, stop) => one.ApplyAsync(changes, version, stop)).ConfigureAwait(false);
+
+        // A batch that edited code may have computed is delivered again by the next process, even if the edit is undone.
+        _states.HotReload?.RequireUnchanged();
         Position.Accepted = version;
         OnSucceeded();
         return true;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Raft.Hosting.Tests.Hosts;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Search;
 
 namespace Raft.Hosting.Tests.Desk;
 
@@ -54,6 +55,24 @@ public sealed class HotReloadTests : IDisposable
 
         foreach (var name in new[] { "called", "reminded", "delayed" })
             Assert.Equal(1, await Eventually.GetAsync(restarted.Actors.Get<IChore>(name).Runs, runs => runs > 0));
+    }
+
+    [Fact]
+    public async Task After_an_edit_of_code_on_which_data_depends_calls_and_searches_are_refused()
+    {
+        var hash = 1UL;
+        _edits.WatchCode("the index Chore.Total", _ => hash);
+        await using var service = await StartAsync(_edits);
+        var (chore, all) = (service.Actors.Get<IChore>("a"), service.Actors.States<IChore, int>());
+        _edits.Review();
+        Assert.Equal((1, 1L), (await chore.Run(), await all.CountAsync()));
+
+        hash++;
+        _edits.Review();
+
+        var why = Restart.Replace("members of Moment", "code of the index Chore.Total", StringComparison.Ordinal);
+        Assert.Equal(why, (await Assert.ThrowsAsync<ActorDefinitionException>(chore.Run)).Message);
+        Assert.Equal(why, (await Assert.ThrowsAsync<ActorDefinitionException>(async () => await all.CountAsync())).Message);
     }
 
     private void Edit(Type type)

@@ -46,6 +46,59 @@ public sealed class WatchTests : IDisposable
         }
         """;
 
+    private const string Searched = """
+        using Raft.ReplicatedActors.Projections;
+        using Raft.ReplicatedActors.Search;
+
+        [assembly: System.Reflection.Metadata.MetadataUpdateHandler(typeof(Early))]
+
+        var app = WebApplication.CreateBuilder(args).UseRaft(raft => raft.AddActors(actors => actors
+            .PlaceBy<Cart>(name => name.Split("/")[0])
+            .Project<Cart, CartState>("copy", _ => new Copy()))).Build();
+        Early.Actors = () => app.Services.GetRequiredService<IActorClient>();
+        app.MapGet("/add", () => Early.AddAsync());
+        app.MapGet("/sum", () => Early.TryAsync(
+            async () => await Early.Actors().States<ICart, CartState>().By(cart => cart.Total).SumAsync()));
+        app.MapGet("/process", () => Environment.ProcessId);
+        app.MapGet("/other", () => "before");
+        app.Run();
+
+        public interface ICart : IActor { Task<int> Add(); }
+
+        public sealed class CartState
+        {
+            public int Count { get; set; }
+            [Indexed] public int Total => Weighted(Count) + 0;
+            public string Label => "label";
+            private static int Weighted(int count) => count * 10;
+        }
+
+        public sealed class Cart : ReplicatedActor<CartState>, ICart { public async Task<int> Add() => ++State.Count; }
+
+        public sealed class Copy : IProjection<CartState>
+        {
+            public async Task ApplyAsync(IReadOnlyList<StateChange<CartState>> changes, long version, CancellationToken stop) { }
+            public async Task RemoveOlderAsync(long version, CancellationToken stop) { }
+            public async Task<long?> GetVersionAsync(CancellationToken stop) => null;
+        }
+
+        public static class Early
+        {
+            public static Func<IActorClient> Actors = null!;
+
+            public static void ClearCache(Type[]? types) =>
+                File.WriteAllText("../early", Task.Run(AddAsync).GetAwaiter().GetResult());
+
+            public static Task<string> AddAsync() => TryAsync(async () => await Actors().Get<ICart>("ann").Add());
+
+            public static async Task<string> TryAsync(Func<Task<object>> call)
+            {
+                try { return $"{await call()}"; }
+                catch (Exception e) { return e.Message; }
+            }
+        }
+        """;
+
     private readonly TempFolder _root = new();
     private readonly HttpClient _http = new() { BaseAddress = new Uri($"http://127.0.0.1:{RaftProcess.FreePorts(1)}") };
 
@@ -58,7 +111,7 @@ public sealed class WatchTests : IDisposable
     [Fact]
     public async Task A_body_applies_at_once_a_new_member_of_a_state_restarts_and_one_of_an_event_is_refused()
     {
-        await using var watch = Start();
+        await using var watch = Start(Program);
         try
         {
             await UntilAsync("/add", "count 1");
@@ -92,7 +145,59 @@ public sealed class WatchTests : IDisposable
         }
     }
 
-    private ChildProcess Start()
+    [Fact]
+    public async Task An_edit_of_the_code_of_an_index_a_key_or_a_projected_state_is_refused_until_a_restart()
+    {
+        await using var watch = Start(Searched);
+        var (starts, edits) = (1, 0);
+        try
+        {
+            await UntilAsync("/add", "1");
+            await ApplyAsync("\"before\"", "\"after\"");
+            Assert.Equal(("after", "20"), (await GetAsync("/other"), await GetAsync("/sum")));
+
+            await RefuseAsync("count * 10", "count * 100", "the index Cart.Total");
+            await RestartAsync("+ 0;", "+ 1;", sum: "201");
+            await RefuseAsync("Split(\"/\")", "Split(\":\")", "PlaceBy<Cart>");
+            await RestartAsync("+ 1;", "+ 2;", sum: "202");
+            await RefuseAsync("\"label\"", "\"title\"", "the projected state of Cart");
+        }
+        catch (TimeoutException e)
+        {
+            throw new TimeoutException(watch.Output, e);
+        }
+        finally
+        {
+            watch.Kill(withChildren: true);
+        }
+
+        async Task ApplyAsync(string old, string edit)
+        {
+            await Eventually.TrueAsync(() => watch.Output.Split("Waiting for changes").Length > starts);
+            Edit("App/Program.cs", old, edit);
+            edits++;
+            await Eventually.TrueAsync(() => watch.Output.Split("changes applied").Length > edits);
+        }
+
+        async Task RefuseAsync(string old, string edit, string subject)
+        {
+            await ApplyAsync(old, edit);
+            string[] answers = [await File.ReadAllTextAsync(_root.File("early")), await GetAsync("/add"), await GetAsync("/sum")];
+            Assert.All(answers, answer => Assert.Equal(
+                $"Hot reload has changed the code of {subject}, so restart the application (Ctrl+R in dotnet watch).", answer));
+        }
+
+        async Task RestartAsync(string old, string edit, string sum)
+        {
+            var former = await GetAsync("/process");
+            Edit("App/Program.cs", old, edit);
+            starts++;
+            await Eventually.GetAsync(() => GetAsync("/process"), process => process.Length > 0 && process != former);
+            await UntilAsync("/sum", sum);
+        }
+    }
+
+    private ChildProcess Start(string program)
     {
         var (built, generator) = (AppContext.BaseDirectory, Repository.PathOf("src/Raft.Analyzers/bin/Debug/netstandard2.0"));
         const string Properties = "<TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>"
@@ -100,7 +205,7 @@ public sealed class WatchTests : IDisposable
         Write("Model/Model.cs", Model);
         Write(
             "Model/Model.csproj", $"""<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup>{Properties}</PropertyGroup></Project>""");
-        Write("App/Program.cs", Program);
+        Write("App/Program.cs", program);
 
         // Entity Framework keeps sources in such a folder.
         Write("App/Data/Shop.cs", "public static class Shop { public static Type Kind => typeof(Cart); }");
