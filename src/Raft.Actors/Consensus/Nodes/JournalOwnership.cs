@@ -40,7 +40,8 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
             && !FirstGrowth.IsDueFor(settings, members))
             RequireOwn(
                 $"a cluster of {string.Join(", ", members.Voters)}, but raft.members names {string.Join(", ", named)}",
-                $"{Advice}. To keep the data under other members, start it as before, and restore its backup for them");
+                $"{Advice}. To keep the data under other members, start it as before, and restore its backup for them",
+                settings.Attached.FreshStart);
     }
 
     /// <summary>Without keys, a node would continue a signed log with entries that nobody can verify.</summary>
@@ -50,9 +51,10 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
             throw new NodeHaltedException($"its journal is signed. Set {settings.Attached.HowToSign}; nothing was changed.");
     }
 
-    private static void RequireOwn(string? foreign, string advice = Advice)
+    private static void RequireOwn(string? foreign, string advice = Advice, FreshStart? fresh = null)
     {
         if (foreign is not null)
-            throw new NodeHaltedException($"the journal belongs to {foreign}. {advice}; nothing was changed.");
+            throw new NodeHaltedException(
+                $"the journal belongs to {foreign}. {advice}; nothing was changed. {fresh?.Advice}".TrimEnd());
     }
 }

@@ -11,6 +11,10 @@ public sealed class MissingMembersTests : IDisposable
     private readonly TempFolder _root = new();
     private readonly LogLines _log = new();
 
+    private IEnumerable<string> Folders => Enumerable.Range(1, 3).Select(number => _root.File($"data/n{number}"));
+
+    private string Advice => $"To begin again without any data, stop all nodes and delete {string.Join(" and ", Folders)}.";
+
     public void Dispose()
     {
         _log.Dispose();
@@ -23,9 +27,7 @@ public sealed class MissingMembersTests : IDisposable
     public async Task A_node_that_is_alone_again_names_the_others_and_tells_only_a_developer_what_to_delete(
         string environment, bool isAdvised)
     {
-        await RunThreeAsync();
-        string[] folders = [.. Enumerable.Range(1, 3).Select(number => _root.File($"data/n{number}"))];
-        var advice = $"To begin again without any data, stop all nodes and delete {string.Join(" and ", folders)}.";
+        await RunThreeAsync(beginsAlone: true);
 
         await using (var alone = await StartAsync(environment))
         {
@@ -34,20 +36,40 @@ public sealed class MissingMembersTests : IDisposable
 
             Assert.Contains("Start n2 and n3", doctor, StringComparison.Ordinal);
             Assert.DoesNotContain("seed", doctor, StringComparison.OrdinalIgnoreCase);
-            Assert.All([line, doctor], text => Assert.Equal(isAdvised, text.Contains(advice, StringComparison.Ordinal)));
+            Assert.All([line, doctor], text => Assert.Equal(isAdvised, text.Contains(Advice, StringComparison.Ordinal)));
             Assert.Single(_log.All, one => one == line);
         }
 
-        foreach (var folder in folders) Directory.Delete(folder, recursive: true);
+        foreach (var folder in Folders) Directory.Delete(folder, recursive: true);
         await using var fresh = await StartAsync(environment);
         Assert.Equal(1, await fresh.Actors.Get<ICounter>("a").Add(1));
     }
 
-    private async Task RunThreeAsync()
+    [Theory]
+    [InlineData("Development", true)]
+    [InlineData("Production", false)]
+    public async Task A_node_of_three_that_began_together_halts_alone_and_tells_only_a_developer_what_to_delete(
+        string environment, bool isAdvised)
+    {
+        await RunThreeAsync(beginsAlone: false);
+
+        // The start waits for a halted replica as long as a client would.
+        await using var alone = await StartAsync(environment, "Client:RequestTimeout=2s");
+
+        var line = await _log.WithAsync("n1 halted: the journal belongs to a cluster of n1, n2, n3");
+        Assert.Equal(isAdvised, line.Contains($"nothing was changed. {Advice}", StringComparison.Ordinal));
+    }
+
+    private async Task RunThreeAsync(bool beginsAlone)
     {
         var port = RaftProcess.FreePorts(3);
         var members = "Members=" + string.Join(',', Enumerable.Range(0, 3).Select(i => $"n{i + 1}=127.0.0.1:{port + i}"));
-        await using (var sole = await StartAsync("Production")) await sole.Actors.Get<ICounter>("a").Add(2);
+        if (beginsAlone)
+        {
+            await using var sole = await StartAsync("Production");
+            await sole.Actors.Get<ICounter>("a").Add(2);
+        }
+
         var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(i => StartAsync("Production", $"NodeId=n{i}", members)));
         var group = nodes[0].Get<RaftGroups>().Reach("actors-0");
         await Eventually.TrueAsync(async () => (await group.GetClusterAsync(TimeSpan.FromSeconds(5))).Count(node =>
@@ -58,7 +80,7 @@ public sealed class MissingMembersTests : IDisposable
     private Task<Service> StartAsync(string environment, params string[] settings)
     {
         var builder = Service.Builder(_root, environment, settings);
-        if (settings is []) builder.Logging.AddProvider(_log);
+        if (!settings.Any(one => one.StartsWith("NodeId", StringComparison.Ordinal))) builder.Logging.AddProvider(_log);
         return Service.StartAsync(builder.UseRaft(raft => raft.AddActors(actors => actors.Add<Counter>())).Build());
     }
 }
