@@ -197,7 +197,8 @@ internal abstract class HandlerJob(
         get
         {
             if (Calls is { } calls) return calls;
-            var why = $"{Kind.Name}.{Signature} calls another actor, so it must return a task and await the call; or use Tell.";
+            var why = $"{Kind.Name}.{Signature} awaits nothing, so it can't call actors or use Context.Actors. Make it return a "
+                + "task and await the call; or use Context.Tell, with a name or with an interface from Context.Get.";
             if (IsEnded) ReportLate(why);
             throw _droppedCall = new ActorDefinitionException(why);
         }

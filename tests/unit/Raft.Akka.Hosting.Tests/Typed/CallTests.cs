@@ -74,7 +74,7 @@ public sealed class CallTests
         var failed = await Assert.ThrowsAsync<ActorFailedException>(
             () => test.Actors.Get<ICounter>("a").Forget(test.Actors.Get<ICounter>("b")));
 
-        Assert.Contains("Counter.Forget calls another actor", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("Counter.Forget awaits nothing", failed.Message, StringComparison.Ordinal);
     });
 
     [Fact]

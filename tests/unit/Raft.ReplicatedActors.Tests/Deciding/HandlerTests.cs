@@ -189,7 +189,7 @@ public sealed class HandlerTests : WorkerTests
         _ = quiet.TellAsync(new Close());
 
         Assert.Equal(20, Now(quiet.AskAsync(new GetCount())));
-        Assert.Contains("must return a task", Thrown<ActorFailedException>(quiet.AskAsync(new Add(1))), StringComparison.Ordinal);
+        Assert.Contains("awaits nothing", Thrown<ActorFailedException>(quiet.AskAsync(new Add(1))), StringComparison.Ordinal);
     }
 
     [Fact]
