@@ -24,7 +24,8 @@ function note(write, key) {
   else unanswered.set(write, key);
   if (unanswered.size > maxKept) unanswered.delete(unanswered.keys().next().value);
   try {
-    sessionStorage.setItem(storageKey, JSON.stringify([...unanswered]));
+    if (unanswered.size === 0) sessionStorage.removeItem(storageKey);
+    else sessionStorage.setItem(storageKey, JSON.stringify([...unanswered]));
     return true;
   } catch {
     return false;
