@@ -48,11 +48,12 @@ export async function sendOnce(method, path, { body, headers }) {
     note(write, null);
     return { ...answer, isRepeated };
   } catch (e) {
-    if (e instanceof Problem && !e.isUnknown && (!isRepeated || outcomes.includes(e.status))) {
+    const isRefused = e instanceof Problem && !e.isUnknown;
+    if (isRefused && (!isRepeated || outcomes.includes(e.status))) {
       note(write, null);
       throw e;
     }
-    throw Problem.unknown(
-      `No answer came, so it is unknown whether this was done. Repeat it unchanged ${where}: it happens only once.`);
+    const why = isRefused ? `${e.message} An earlier attempt has no answer` : "No answer came";
+    throw Problem.unknown(`${why}, so it is unknown whether this was done. Repeat it unchanged ${where}: it happens only once.`);
   }
 }
