@@ -52,7 +52,7 @@ internal static class EmbeddedService
         return app;
     }
 
-    private static int FreePort()
+    public static int FreePort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

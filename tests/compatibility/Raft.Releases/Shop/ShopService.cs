@@ -43,6 +43,7 @@ internal sealed class ShopService : IAsyncDisposable
         builder.Configuration.AddCommandLine(
         [
             $"Raft:Data={Path.Combine(folder, "data")}", $"Raft:Backup:To={Path.Combine(folder, "backups")}",
+            "Raft:NodeId=n1", $"Raft:Members=n1=127.0.0.1:{Hosts.EmbeddedService.FreePort()}",
             "Raft:Actors:Groups=2", "Raft:SnapshotKeepEntries=0", "Raft:Client:RequestTimeout=60s", .. settings,
         ]);
         builder.Services.AddSingleton(doors);
