@@ -30,7 +30,11 @@ public sealed record SetReminder(string Reminder, TimeSpan Delay, ICommand Messa
 /// <param name="Reminder">The reminder's name.</param>
 /// <param name="Date">When it is due.</param>
 /// <param name="Message">The command that the actor gets.</param>
-public sealed record SetReminderAt(string Reminder, DateTimeOffset Date, ICommand Message) : ActorAction;
+public sealed record SetReminderAt(string Reminder, DateTimeOffset Date, ICommand Message) : ActorAction
+{
+    /// <summary>What the library stores in place of the date, for a reminder that is due for a new leader.</summary>
+    internal long? Undated { get; init; }
+}
 
 /// <summary>A periodic reminder, from <see cref="ActorContext.RemindEvery"/>.</summary>
 /// <param name="Reminder">The reminder's name.</param>

@@ -116,6 +116,18 @@ internal static partial class ActorLog
     [LoggerMessage(137, LogLevel.Warning, "This build can't answer some queries, which is logged once. {Why}")]
     public static partial void QueryUnsupported(ILogger log, string why);
 
+    [LoggerMessage(140, LogLevel.Warning, "An attempt of {Step} in the workflow {Workflow} has failed.")]
+    public static partial void StepFailed(ILogger log, Exception exception, string workflow, string step);
+
+    [LoggerMessage(141, LogLevel.Error, "The workflow {Workflow} is paused until a deploy or an operator resumes it. {Why}")]
+    public static partial void WorkflowPaused(ILogger log, Exception? exception, string workflow, string why);
+
+    [LoggerMessage(
+        142,
+        LogLevel.Warning,
+        "The workflow {Workflow} has {Steps} steps and pauses at {MaxSteps}. If it loops, let it use ContinueWith.")]
+    public static partial void LongHistory(ILogger log, string workflow, int steps, int maxSteps);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

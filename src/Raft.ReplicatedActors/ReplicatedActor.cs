@@ -46,6 +46,9 @@ public abstract class ReplicatedActor
     /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>
     internal ActorFailedException? Unreadable { get; private protected set; }
 
+    /// <summary>About the memory that the library keeps in this object besides the state.</summary>
+    internal virtual long CachedBytes => 0;
+
     /// <summary>Set by each use of the state.</summary>
     internal bool HasUsedState { get; set; }
 

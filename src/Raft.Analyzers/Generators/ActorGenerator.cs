@@ -45,8 +45,9 @@ public sealed class ActorGenerator : IIncrementalGenerator
             return type.AllInterfaces.Prepend(type).Where(ActorSymbols.IsActorInterface).SelectMany(InterfaceCheck.Of).Any()
                 ? default
                 : (type.Name, ProxySource.Of(type));
-        return type.IsActorClass() && !type.IsAbstract && type.IsVisible()
-            ? (null, ClassOf(type, found.SemanticModel.Compilation, cancellationToken))
+        return type.IsAbstract || !type.IsVisible() ? default
+            : type.IsActorClass() ? (null, ClassOf(type, found.SemanticModel.Compilation, cancellationToken))
+            : type.IsWorkflowClass() ? (null, $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(type)}))]\n")
             : default;
     }
 

@@ -20,6 +20,9 @@ internal static class ActorSymbols
     public static bool IsActorClass(this INamedTypeSymbol type) =>
         type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors", "ReplicatedActor"));
 
+    public static bool IsWorkflowClass(this INamedTypeSymbol type) =>
+        type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors.Workflows", "Workflow"));
+
     /// <summary>Whether it is a member that every actor inherits.</summary>
     public static bool IsOfActor(this ISymbol member, string name) =>
         member.Name == name && member.ContainingType.IsNamed("Raft.ReplicatedActors", "ReplicatedActor");

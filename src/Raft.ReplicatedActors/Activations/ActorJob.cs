@@ -7,6 +7,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Activations.Transactions;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -45,6 +46,12 @@ internal sealed class ActorJob(
 
     /// <summary>The record of its handler, once the job is next; null if it can't have one.</summary>
     public HandlerRecord? Record { get; set; }
+
+    /// <summary>Whether it is the command of a workflow.</summary>
+    public bool IsOfWorkflow => HasHandler && Kind.IsWorkflow && UsesCommandObject;
+
+    /// <summary>For such a command, once it has started: the attempts of the workflow's steps.</summary>
+    public StepExchange? Steps { get; set; }
 
     /// <summary>Whether a leader may have begun the command, or an earlier attempt of it.</summary>
     public bool MayHaveRun => IsRepeated || Retried is not null || Command is { HasKey: true } || Call.Identity.Length > 0
@@ -134,7 +141,7 @@ internal sealed class ActorJob(
     /// ids only when they are applied.
     /// </summary>
     public bool NeedsCommitted => Call.Reminder.Length > 0 || Retried is not null || (HasHandler && Handler.IsAsynchronous)
-        || Resumed is not null || (Timer is not null && activation.ChangesTimers);
+        || Resumed is not null || IsOfWorkflow || (Timer is not null && activation.ChangesTimers);
 
     /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
     public bool CanFollow =>

@@ -7,6 +7,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Records;
 using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Activations.Transactions;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -53,8 +54,8 @@ internal sealed class CommandSequencer
         _locks = new TransactionLocks(scheduler, Wake);
         (Keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, Keeper);
-        _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
-        _picker = new JobPicker(this, scheduler, store, _locks, _unsettled, _reminders);
+        (Steps, _reminders) = (new RunningSteps(this, scheduler), new ReminderClock(this, scheduler, store.Actors, store.Inboxes));
+        _picker = new JobPicker(this, scheduler, store, _locks, _unsettled);
         _reminders.Begin();
         _advances = scheduler.Host.Clock?.WhenAdvanced(() => scheduler.Turns.Post(OnClockAdvanced));
     }
@@ -79,6 +80,8 @@ internal sealed class CommandSequencer
     public Resumptions Resumptions { get; }
 
     public HandlerDrain Drain { get; }
+
+    public RunningSteps Steps { get; }
 
     /// <summary>Whether the cluster is a restored copy in which only callers run handlers.</summary>
     public bool IsDrill { get; }
@@ -262,8 +265,7 @@ internal sealed class CommandSequencer
         Records.OnSettled(number, isApplied);
         if (_unsettled.Take(number) is not { } job) return;
         if (job.Command is LocalCommand local) local.End(isApplied ? answer : default(ReadOnlyMemory<byte>?));
-        _reminders.OnSettled(job, isApplied);
-        Drain.OnLeft(job);
+        OnLeft(job, isApplied);
         if (!isApplied) Resumptions.Resume(job);
         if (isApplied) ActivationTimer.OnApplied(job);
         if (isApplied && !job.IsIgnored && !job.IsBehind) _store.Recent.Complete(job.Key, job.Duration, job.DescribeFailure());
@@ -276,6 +278,14 @@ internal sealed class CommandSequencer
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
+    }
+
+    /// <summary>A job has left its actor: its decision was applied, or it has had no effect.</summary>
+    public void OnLeft(ActorJob job, bool isApplied)
+    {
+        _reminders.OnSettled(job, isApplied);
+        Drain.OnLeft(job);
+        Steps.OnLeft(job, isApplied);
     }
 
     /// <summary>The term is over: nothing that was not applied counts.</summary>
@@ -291,6 +301,7 @@ internal sealed class CommandSequencer
         Records.End();
         Resumptions.End();
         Drain.End();
+        Steps.Stop(static _ => true);
         Activations.Clear();
         _scheduler.Memory.Short -= Activations.Shed;
     }
@@ -303,8 +314,7 @@ internal sealed class CommandSequencer
         var jobs = activation.Evict();
         foreach (var job in jobs)
         {
-            _reminders.OnSettled(job, isApplied: false);
-            Drain.OnLeft(job);
+            OnLeft(job, isApplied: false);
             Resumptions.OnEnded(job);
         }
 
@@ -313,7 +323,7 @@ internal sealed class CommandSequencer
     }
 
     /// <summary>An entry that is no decision has changed inboxes.</summary>
-    public void OnInboxesChanged() => _reminders.Begin();
+    public void OnInboxesChanged() => _reminders.OnDatesChanged();
 
     /// <summary>Actors have arrived, with their reminders and the date that they have seen.</summary>
     public void OnArrived()
@@ -331,7 +341,7 @@ internal sealed class CommandSequencer
     private void OnClockAdvanced()
     {
         if (_isOver) return;
-        _reminders.Begin();
+        _reminders.OnDatesChanged();
         foreach (var activation in Activations.All) ActivationTimer.OnClockAdvanced(activation);
     }
 
@@ -390,6 +400,10 @@ internal sealed class CommandSequencer
             job.Identity ??= job.NewIdentity();
             Drain.OnStarted(job);
             Acknowledge(job);
+        }
+        else if (job.IsOfWorkflow)
+        {
+            job.Steps = Steps.Open(job);
         }
         else if (job.Inner is null && job.UsesCommandObject && job.Record is null)
         {
@@ -487,9 +501,8 @@ internal sealed class CommandSequencer
     /// <summary>A message or reminder gets no decision, so it comes again after a pause.</summary>
     private void GiveUp(ActorJob job, string why)
     {
-        Drain.OnLeft(job);
         job.Command?.GiveUp(why);
-        _reminders.OnSettled(job, isApplied: false);
+        OnLeft(job, isApplied: false);
         foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);
     }
 }

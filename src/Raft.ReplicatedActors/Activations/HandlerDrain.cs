@@ -55,7 +55,10 @@ internal sealed class HandlerDrain(HandlerScheduler scheduler, Action wakeAll) :
     /// <summary>A running handler waits for the messages of its actor before it sends their receiver a command.</summary>
     public bool HoldsBack(ActorJob job) => _waits.Count > 0
         && job is { HasHandler: true, Handler.IsAsynchronous: true, Resumed: null, Call.Chain.Count: 0 }
-        && !_running.ContainsKey(job.Call.Sender) && _waits.Exists(wait => wait.Covers(job));
+        && !_running.ContainsKey(job.Call.Sender) && Covers(job);
+
+    /// <summary>Whether a change is waiting to take the actor of a job away.</summary>
+    public bool Covers(ActorJob job) => _waits.Count > 0 && _waits.Exists(wait => wait.Covers(job));
 
     public void OnStarted(ActorJob job)
     {

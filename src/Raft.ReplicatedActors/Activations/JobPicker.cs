@@ -1,5 +1,4 @@
 using Raft.ReplicatedActors.Activations.Handlers;
-using Raft.ReplicatedActors.Activations.Reminders;
 using Raft.ReplicatedActors.Activations.Transactions;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
@@ -12,10 +11,8 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="store">The group's state.</param>
 /// <param name="locks">The term's transactions.</param>
 /// <param name="unsettled">The term's decisions that are not applied yet.</param>
-/// <param name="reminders">Fires again what was given back.</param>
 internal sealed class JobPicker(
-    CommandSequencer sequencer, HandlerScheduler scheduler, ActorStore store, TransactionLocks locks, UnsettledJobs unsettled,
-    ReminderClock reminders)
+    CommandSequencer sequencer, HandlerScheduler scheduler, ActorStore store, TransactionLocks locks, UnsettledJobs unsettled)
 {
     /// <summary>After so many transactions, a command gets its turn.</summary>
     private const int MaxOvertakings = 8;
@@ -97,7 +94,7 @@ internal sealed class JobPicker(
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
             GiveBack(queue.Dequeue());
             job.Timer?.Await();
-            reminders.OnSettled(job, isApplied: false);
+            sequencer.OnLeft(job, isApplied: false);
         }
 
         return false;

@@ -17,7 +17,7 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="meter">Measures the calls.</param>
 /// <param name="count">Knows which groups have the number of groups that this process has.</param>
 internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count)
-    : IActorClient, IActorCalls, ICallSender
+    : IActorClient, IActorCalls, ICallSender, IHasCatalog
 {
     /// <summary>A smaller message is not near any sensible limit.</summary>
     private const int LargeBytes = 512;
@@ -288,6 +288,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
+        if (SynchronizationContext.Current is IReplayedCode code)
+            throw code.Refuse("calls an actor through an injected IActorClient, outside a step: use its own Get or Actors");
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = catalog.CallOf(kind, name, message, key);
         if (consistency is null) KeyGuard.RequireNoDroppedKey();

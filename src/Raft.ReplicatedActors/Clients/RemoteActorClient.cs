@@ -21,7 +21,7 @@ namespace Raft.ReplicatedActors.Clients;
 /// The client of a process that is not a node. It learns each class of actors at its first use, without creating one, and its
 /// commands have the nodes' number of groups and version, so it can't start a group with wrong ones.
 /// </summary>
-internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposable
+internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalog, IDisposable
 {
     private readonly ConcurrentDictionary<int, Lazy<IRaftClient>> _groups = new();
     private readonly ConcurrentDictionary<Type, Lazy<KindClients>> _kinds = new();
@@ -51,6 +51,9 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
     public required IRaftCodec Codec { get; init; }
 
     public required ActorFilters Filters { get; init; }
+
+    /// <summary>It has no kinds, and serves to write and read values.</summary>
+    public ActorCatalog Catalog => field ??= new ActorCatalog([], Codec, groups: 0, version: 0);
 
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
@@ -91,7 +94,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IDisposabl
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => _watches.WatchAsync<TActor, TEvent>(
             () => CursorOf<TActor>(name, after),
-            new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
+            Catalog.Codec,
             Watching<TActor>(name),
             cancellationToken);
 

@@ -6,6 +6,7 @@ using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Workers;
+using Raft.ReplicatedActors.Workflows.Runs;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -68,5 +69,6 @@ internal sealed class ActorSet(NamedActors actors, ReplicatedActorsOptions optio
     private void RequireServices(IServiceProvider services)
     {
         foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
+        foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.IsWorkflow)) WorkflowClass.Of(kind.Actor).Try(services);
     }
 }

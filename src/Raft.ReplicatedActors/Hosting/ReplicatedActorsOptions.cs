@@ -4,6 +4,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Decisions;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
@@ -14,6 +15,8 @@ using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Storage;
 using Raft.ReplicatedActors.Workers;
+using Raft.ReplicatedActors.Workflows;
+using Raft.ReplicatedActors.Workflows.Runs;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -110,6 +113,12 @@ public sealed class ReplicatedActorsOptions
     public TimeSpan KeepEventsFor { get; set; } = EventLimits.Default.Age;
 
     /// <summary>
+    /// How long a workflow stays after its end, with its history and result, from 1 minute to 10 years. After that, its id starts
+    /// a new one. Default 7 days.
+    /// </summary>
+    public TimeSpan KeepWorkflowsFor { get; set; } = new WorkflowSettings().KeepFor;
+
+    /// <summary>
     /// Whether spans and the scopes of handlers' log lines have the actor's name, and a failed span the text of its error, which
     /// may contain names. Default false, because names may be personal data.
     /// </summary>
@@ -154,9 +163,19 @@ public sealed class ReplicatedActorsOptions
         return this;
     }
 
+    /// <summary>Adds a class of workflows. The parameters of its constructor are services, for its steps.</summary>
+    /// <typeparam name="TWorkflow">The class.</typeparam>
+    /// <exception cref="ActorDefinitionException">The class can't be used; the message says why.</exception>
+    public ReplicatedActorsOptions AddWorkflow<TWorkflow>()
+        where TWorkflow : Workflow
+    {
+        KindNames.Add(_kinds, ActorKind.Of(typeof(TWorkflow)));
+        return this;
+    }
+
     /// <summary>
-    /// Adds the public and internal classes of actors in an assembly and in those that it references, unless they are generic or
-    /// were added before. A later <c>Add</c> replaces one of them.
+    /// Adds the public and internal classes of actors and workflows in an assembly and in those that it references, unless
+    /// they are generic or were added before. A later <c>Add</c> replaces one of them.
     /// </summary>
     /// <param name="assembly">An assembly that was compiled with the package's source generator.</param>
     /// <exception cref="ActorDefinitionException">A class can't be used; the message says why.</exception>
@@ -299,6 +318,7 @@ public sealed class ReplicatedActorsOptions
         MaxActiveActors = MaxActiveActors,
         RecentCommands = RecentCommands,
         Projections = Projections,
+        Workflows = new WorkflowSettings { Build = WorkflowClass.BuildOf(_kinds), KeepFor = KeepWorkflowsFor },
     };
 
     /// <inheritdoc cref="ActorCatalog.HotReload"/>
@@ -321,7 +341,10 @@ public sealed class ReplicatedActorsOptions
     {
         Assembly[] assemblies = [.. _kinds.Select(kind => kind.Actor.Assembly).Distinct()];
         if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
-        var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
+        var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect))
+            .Concat(_kinds.Where(kind => kind.IsWorkflow).SelectMany(kind => WorkflowClass.Of(kind.Actor).StoredTypes));
+        if (Codec is not JsonRaftCodec && _kinds.Find(kind => kind.IsWorkflow) is { } workflow)
+            throw new ActorDefinitionException($"{workflow.Name} is a workflow, whose history needs the JSON codec.");
         foreach (var type in _kinds.Select(kind => kind.Actor).Concat(types)) HotReload?.Watch(type);
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
         var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();
@@ -366,6 +389,8 @@ public sealed class ReplicatedActorsOptions
             ? throw new ActorDefinitionException(
                 $"{unplaced.Actor.Name} has a [Transaction], so it needs an affinity key: "
                 + $"call PlaceBy<{unplaced.Actor.Name}>(…).")
+        : KeepWorkflowsFor.TotalMinutes < 1 || KeepWorkflowsFor.TotalDays > 3653
+            ? throw new ActorDefinitionException($"KeepWorkflowsFor is {KeepWorkflowsFor}; use 1 minute to 10 years.")
         : MaxStateBytes is < 1 or > Changes.MaxBytes
             ? throw new ActorDefinitionException($"MaxStateBytes is {MaxStateBytes}; use 1 to {Changes.MaxBytes}.")
         : new ActorCatalog(_kinds, Codec, Groups, Version)

@@ -174,3 +174,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         }
     }
 }
+
+/// <summary>A client that knows how the program writes its values.</summary>
+internal interface IHasCatalog
+{
+    ActorCatalog Catalog { get; }
+}

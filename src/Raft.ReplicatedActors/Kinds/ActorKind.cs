@@ -17,14 +17,18 @@ internal sealed class ActorKind
     private bool _hasHadLargeState;
     private ActorKind(Type actor)
     {
-        _factory = actor.IsInterface ? null : new ActorFactory(actor);
-        _byType = HandlerFinder.Find(actor);
+        var own = RunsInAttribute.Of(actor);
+        _factory = actor.IsInterface ? null : new ActorFactory(own);
+        (_byType, IsWorkflow) = (HandlerFinder.Find(own), own != actor);
         _byName = new HandlerNames(_byType.Values);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
     }
 
     /// <summary>The class; in a client, it may be an interface.</summary>
     public Type Actor { get; }
+
+    /// <summary>Whether that is a workflow, whose handlers and state are the library's.</summary>
+    public bool IsWorkflow { get; }
 
     /// <summary>Whether the source generator has found the class, and the program has not added it itself.</summary>
     public bool IsDiscovered { get; set; }
@@ -112,7 +116,7 @@ internal sealed class ActorKind
     /// <param name="assemblies">Those of all actors, which know the classes of events.</param>
     public void TakeSubscribers(Assembly[] assemblies)
     {
-        if (TakesSubscribers) return;
+        if (TakesSubscribers || IsWorkflow) return;
         _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
         _byName = new HandlerNames(_byType.Values);
         _derived = new DerivedEvents(Actor, _byType.Values, assemblies);

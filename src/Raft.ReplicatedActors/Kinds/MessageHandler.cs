@@ -49,6 +49,9 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
 
     public bool FreesSpace { get; } = method.FreesSpace;
 
+    /// <inheritdoc cref="IUnfiltered"/>
+    public bool IsUnfiltered { get; } = typeof(IUnfiltered).IsAssignableFrom(type);
+
     /// <summary>Whether it takes commands; otherwise it takes queries.</summary>
     public bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(type);
 

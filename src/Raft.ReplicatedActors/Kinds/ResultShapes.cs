@@ -32,7 +32,7 @@ internal sealed class ResultShapes(StateCodec codec, ActorCatalog catalog)
     public ByteString TextOf(Type type, Type message) => CheckOf(type, message).Text;
 
     /// <param name="result">What <see cref="Outcomes.ResultOf(Outcome)"/> has returned.</param>
-    /// <param name="message">The command or query.</param>
+    /// <param name="message">The command or query; or a text that names the value.</param>
     /// <exception cref="ActorDefinitionException">This build can't read the result, or would misread it.</exception>
     public T Read<T>(ReadOnlyMemory<byte> result, object message)
     {
@@ -53,7 +53,8 @@ internal sealed class ResultShapes(StateCodec codec, ActorCatalog catalog)
     }
 
     private static ActorDefinitionException Misread(object message, string why) => new(
-        (message is ICommand
+        message is string subject ? $"This build would misread {subject}: {why}."
+        : (message is ICommand
             ? $"The command {StoredName.Of(message.GetType()).Short} has taken effect, but this build would misread its result"
             : $"This build would misread the answer to {StoredName.Of(message.GetType()).Short}")
         + $": {why}. Undo the change, and use a new method for the new form.");

@@ -47,7 +47,7 @@ internal sealed class StoredJson(JsonContracts contracts)
     /// No JSON context can list the output of another source generator, so such messages are stored by reflection.
     /// </summary>
     private static bool IsGenerated(Type type) =>
-        type == typeof(ChangeSubscription) || type.DeclaringType?.IsAssignableTo(typeof(ActorProxy)) == true;
+        type.Assembly == typeof(ActorProxy).Assembly || type.DeclaringType?.IsAssignableTo(typeof(ActorProxy)) == true;
 
     /// <param name="type">The type.</param>
     /// <param name="member">The member that holds it, or its own name.</param>

@@ -235,5 +235,7 @@ internal sealed class LeaderMoves(
                 if (job.Command is { } command) _held.Add((command, job.Call, HasBegun: job.Record is not null));
             }
         }
+
+        sequencer.Steps.Stop(key => ActorKey.Parse(key) is var (kind, name) && IsLeaving(kind, name));
     }
 }

@@ -144,6 +144,7 @@ internal sealed class ActorRuntime : ISetHost
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>, () => Client.OfHandlers),
             HandlerTimeout = _actors.HandlerTimeout,
+            Workflows = _actors.Workflows,
             Debugging = _process.Debugging,
             Clock = _process.Clock,
         };

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Projections;
 using Raft.ReplicatedActors.Protocol;
@@ -28,6 +29,8 @@ internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyD
     public required int MaxActiveActors { get; init; }
 
     public required int RecentCommands { get; init; }
+
+    public required WorkflowSettings Workflows { get; init; }
 
     public IReadOnlyList<NamedProjection> Projections { get; init; } = [];
 

@@ -78,7 +78,7 @@ internal sealed class GroupReports(ActorStore store)
     {
         var described = new ReminderInGroup { Name = reminder.Name };
         if (store.Recent.Now is { } now && reminder.Due is { } due) described.DueIn = (long)(due - now).TotalMilliseconds;
-        if (reminder.Dated is not { Subscriber: "", Publisher: "" } dated) return described;
+        if (reminder.Dated is not { Subscriber: "", Publisher: "" } dated || Undated.Is(dated.Due)) return described;
         (described.DueAt, described.Period) = (dated.Due, dated.Period);
         if (date is { } today) described.DueIn = dated.Due - today.ToUnixTimeMilliseconds();
         return described;

@@ -34,17 +34,7 @@ public static class ActorReferences
     /// <param name="key">The actor's key.</param>
     /// <exception cref="ActorRefusedException">It is not a key of such an actor.</exception>
     public static TActor Get<TActor>(this ActorContext context, string key)
-        where TActor : IActor
-    {
-        try
-        {
-            return Refer<TActor>(key, new CallOptions { Context = context });
-        }
-        catch (ArgumentException e)
-        {
-            throw new ActorRefusedException((e.InnerException ?? e).Message);
-        }
-    }
+        where TActor : IActor => Refusing<TActor>(key, new CallOptions { Context = context });
 
     /// <inheritdoc cref="Get{TActor}(ActorContext, string)" path="/*[not(self::exception)]"/>
     public static TActor Get<TActor>(this ActorContext context, Guid key)
@@ -134,6 +124,20 @@ public static class ActorReferences
 
     internal static ActorProxy ProxyOf(IActor actor) => actor as ActorProxy ?? throw new ArgumentException(
         $"{actor?.GetType().Name ?? "Null"} is not a reference to an actor: pass the result of Get.", nameof(actor));
+
+    /// <summary>Returns a reference for a handler or a workflow, whose key may stem from its caller.</summary>
+    /// <exception cref="ActorRefusedException">It is not a key of such an actor.</exception>
+    internal static TActor Refusing<TActor>(string key, CallOptions options)
+    {
+        try
+        {
+            return Refer<TActor>(key, options);
+        }
+        catch (ArgumentException e)
+        {
+            throw new ActorRefusedException((e.InnerException ?? e).Message);
+        }
+    }
 
     private static TActor Refer<TActor>(string key, CallOptions options) =>
         (TActor)(object)ActorInterface.Of(typeof(TActor)).Refer(key).With(options);

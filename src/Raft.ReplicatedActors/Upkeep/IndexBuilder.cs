@@ -83,7 +83,9 @@ internal sealed class IndexBuilder(ActorStore store, CommandSequencer sequencer,
         IndexesOf(kind).All.Min(index => (long?)store.Actors.Indexes.SeenBy(kind.Name, index.Id))
         ?? store.Actors.CountOf(kind.Name);
 
-    private bool IsUnverified(ActorKind kind) => IndexesOf(kind).All.Count > 0 && _verification.IsDue(kind.Name);
+    /// <summary>The index of workflows is the library's, and depends on nothing but their states.</summary>
+    private bool IsUnverified(ActorKind kind) =>
+        !kind.IsWorkflow && IndexesOf(kind).All.Count > 0 && _verification.IsDue(kind.Name);
 
     private bool IsAwaited(ActorKind kind) =>
         Indexed(kind) < store.Actors.CountOf(kind.Name) || IndexesOf(kind).All.Any(index => IsInDoubt(kind, index));

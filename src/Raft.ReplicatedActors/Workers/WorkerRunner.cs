@@ -36,6 +36,9 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
 
     public void Resume(Action action) => Pool.Enqueue(new Resumption(this, action));
 
+    public void Start(string name, Action<Exception> onFailure, Func<Task> work) =>
+        Resume(() => new GuardedContext(onFailure).Run(_ => work(), state: null));
+
     public T? WaitFor<T>(IStateMachineTurns turns, Func<T?> read, Func<bool> isOver)
         where T : class
     {
@@ -98,6 +101,30 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
         catch (IOException e)
         {
             return $"Its stack is not available: {e.Message}";
+        }
+    }
+
+    /// <summary>Continues in the thread pool, where an exception would otherwise end the process.</summary>
+    private sealed class GuardedContext(Action<Exception> onFailure) : SynchronizationContext
+    {
+        public override void Post(SendOrPostCallback d, object? state) => base.Post(_ => Run(d, state), state: null);
+
+        public override SynchronizationContext CreateCopy() => this;
+
+        public void Run(SendOrPostCallback callback, object? state)
+        {
+            SetSynchronizationContext(this);
+            try
+            {
+                callback(state);
+            }
+            catch (Exception e)
+            {
+                // An async void method throws here.
+                onFailure(e);
+            }
+
+            SetSynchronizationContext(null);
         }
     }
 

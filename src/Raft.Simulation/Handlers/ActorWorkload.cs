@@ -152,6 +152,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
         // A simulation must not write to a real database.
         Projections = [],
+
+        // The hash of the assemblies would give a seed another course in each build.
+        Workflows = new() { KeepFor = program.Catalogs.Options.KeepWorkflowsFor, Evicts = process.Number % 2 == 0 },
         MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
         HeldDeliveries = process.Number % 3,
         Heap = process.Number % 2 == 0 ? HeapBudget.Ample : new HeapBudget(1L << 50) { Max = SmallBudget },

@@ -1,12 +1,10 @@
-using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Activations.Handlers;
-
 namespace Raft.Simulation.Handlers;
 
-/// <summary>One run of a handler. As its synchronization context, it makes each continuation a step.</summary>
+/// <summary>One run of a handler or a step. As its synchronization context, it makes each continuation a step.</summary>
 /// <param name="runner">The runner of its process.</param>
-/// <param name="job">The handler's job.</param>
-internal sealed class HandlerRun(SimulatedRunner runner, HandlerJob job) : SynchronizationContext
+/// <param name="name">Returns its name, for errors.</param>
+/// <param name="isWatched">Whether it has yet to end, and the simulation sees all that it waits for.</param>
+internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Func<bool> isWatched) : SynchronizationContext
 {
     private static readonly AsyncLocal<HandlerRun?> Flowing = new();
 
@@ -16,16 +14,15 @@ internal sealed class HandlerRun(SimulatedRunner runner, HandlerJob job) : Synch
     /// <summary>The run to which the calling code belongs; null if there is none.</summary>
     public static HandlerRun? Running => Flowing.Value;
 
-    public string Name => $"{job.Call.Kind}.{job.Handler.Signature}";
+    public string Name => name();
 
-    /// <summary>The calls within a transaction are not seen here.</summary>
-    private bool IsStuck => _waits == 0 && !job.IsEnded && job is not ActorJob { Transaction: not null };
+    private bool IsStuck => _waits == 0 && isWatched();
 
-    public void Start()
+    public void Start(Action run)
     {
         BeginWait();
         Flowing.Value = this;
-        Continue(_ => job.Run(), state: null);
+        Continue(_ => run(), state: null);
         Flowing.Value = null;
     }
 

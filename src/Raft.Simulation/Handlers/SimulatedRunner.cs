@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
@@ -17,7 +18,22 @@ internal sealed class SimulatedRunner(HostProcess process, SeededRandom random, 
 
     public HandlerWaits Waits => waits;
 
-    public void Run(HandlerJob job) => Resume(new HandlerRun(this, job).Start);
+    /// <summary>The calls within a transaction are not seen here.</summary>
+    public void Run(HandlerJob job)
+    {
+        var run = new HandlerRun(
+            this,
+            () => $"{job.Call.Kind}.{job.Handler.Signature}",
+            () => !job.IsEnded && job is not ActorJob { Transaction: not null });
+        Resume(() => run.Start(() => job.Run()));
+    }
+
+    public void Start(string name, Action<Exception> onFailure, Func<Task> work)
+    {
+        Task? running = null;
+        var run = new HandlerRun(this, () => name, () => running is not { IsCompleted: true });
+        Resume(() => run.Start(() => running = work()));
+    }
 
     public void Resume(Action action)
     {

@@ -12,7 +12,7 @@ namespace Raft.ReplicatedActors.Activations.Calls;
 
 /// <summary>The calls of one asynchronous handler to other actors. Thread-safe.</summary>
 /// <param name="job">The handler's job.</param>
-internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, IStateSource, IHandlerSearches
+internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, IStateSource, IHandlerSearches, IHasCatalog
 {
     /// <summary>The number of actors that can wait for each other in a row.</summary>
     public const int MaxChain = 32;

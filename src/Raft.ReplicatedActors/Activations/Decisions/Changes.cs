@@ -114,7 +114,10 @@ internal static class Changes
                 var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
                 change.Steps.Add(new ActorStep { Remind = remind, Shape = written.ShapeId });
                 break;
-            case SetReminderAt at: change.Steps.Add(DatedReminders.Set(at.Reminder, at.Date, default, own!)); break;
+            case SetReminderAt at:
+                change.Steps.Add(DatedReminders.Set(at.Reminder, at.Date, default, own!));
+                if (at.Undated is { } undated) change.Steps[^1].RemindAt.Due = undated;
+                break;
             case SetReminderEvery every:
                 change.Steps.Add(DatedReminders.Set(every.Reminder, job.UtcNow + every.Period, every.Period, own!));
                 break;

@@ -32,6 +32,8 @@ internal static class NewState
     {
         static byte[] Result(ImportOutcome outcome) => [(byte)outcome];
 
+        if (job.Kind.IsWorkflow)
+            throw new ActorRefusedException($"{job.Kind.Name} is a workflow, which can't be imported: restore a backup instead.");
         var (import, shape) = (ImportedState.Parser.ParseFrom(job.Call.Message), Versions(job).Current);
         var state = import.Transfer.IsEmpty ? import.State.ToByteArray() : job.Scheduler.Transfers.Take(import.Transfer);
         if (job.Before is not null && !import.Replaces) return new Handled(Outcomes.Done(Result(ImportOutcome.Exists)));

@@ -4,6 +4,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Reports;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -99,6 +100,8 @@ internal sealed record ActorHost
     public ActorFilters Filters { get; init; } = ActorFilters.None;
 
     public TimeSpan HandlerTimeout { get; init; } = DefaultHandlerTimeout;
+
+    public WorkflowSettings Workflows { get; init; } = new();
 
     public Debugging Debugging { get; init; } = Debugging.Never;
 

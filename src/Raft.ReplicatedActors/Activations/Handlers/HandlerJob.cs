@@ -30,7 +30,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
 internal abstract class HandlerJob(
     HandlerScheduler scheduler, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
-    : IHandlerScope, IHasRows, ILimitsValues
+    : IHandlerScope, IHasRows, ILimitsValues, IHasCatalog
 {
     private const int Open = 0;
     private const int Returned = 1;
@@ -217,7 +217,7 @@ internal abstract class HandlerJob(
     }
 
     /// <summary>Whether the handler, a filter around it, or its wait for the actor's former object may await.</summary>
-    public bool MayAwait => Handler.IsAsynchronous || !scheduler.Host.Filters.IsEmpty || FollowsDeactivation;
+    public bool MayAwait => Handler.IsAsynchronous || HasFilters || FollowsDeactivation;
 
     /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
     public Activity? Span { get; private set; }
@@ -227,6 +227,8 @@ internal abstract class HandlerJob(
 
     /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
     protected virtual bool MayDelete => false;
+
+    private bool HasFilters => !scheduler.Host.Filters.IsEmpty && !Handler.IsUnfiltered;
 
     private bool FollowsDeactivation => !IsQuery && Kind.Factory.Hooks.HasDeactivation;
 
@@ -433,10 +435,10 @@ internal abstract class HandlerJob(
             logScope = HandlerAmbience.BeginLogScope(this);
 
             // What a filter calls around a synchronous handler is a part of its transaction too.
-            if (Handler.IsAsynchronous || (Transaction is not null && !scheduler.Host.Filters.IsEmpty))
+            if (Handler.IsAsynchronous || (Transaction is not null && HasFilters))
                 Interlocked.Exchange(ref _calls, new HandlerCalls(this));
             if (!RunsOnlyFilters) Activate(ref instance);
-            var result = scheduler.Host.Filters.IsEmpty
+            var result = !HasFilters
                 ? await HandleAsync(instance).ConfigureAwait(true)
                 : await FilterAsync(instance).ConfigureAwait(true);
             if (instance is not null && Calls is { } calls) await calls.SendRemainingAsync().ConfigureAwait(true);
@@ -571,7 +573,7 @@ internal abstract class HandlerJob(
             : handled.Outcome.HasResult ? instance.Actor.Unreadable is null ? instance : null
             : IsQuery ? null
             : Undo(handled.Outcome, instance);
-        next?.Bytes = this.Weigh(handled.State) + (_rows?.KeptBytes ?? 0);
+        next?.Bytes = this.Weigh(handled.State) + (_rows?.KeptBytes ?? 0) + next.Actor.CachedBytes;
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         if (next != instance) scheduler.End(instance);
         if (isInTime) End(handled, next);

@@ -18,6 +18,12 @@ internal interface IHandlerRunner
     /// <param name="action">The work, which must not throw.</param>
     void Resume(Action action);
 
+    /// <summary>Begins the user's code for a step of a workflow, which may await anything.</summary>
+    /// <param name="name">Names it in errors.</param>
+    /// <param name="onFailure">Gets the exception of an <c>async void</c> method that it has called.</param>
+    /// <param name="work">The work, which must not throw.</param>
+    void Start(string name, Action<Exception> onFailure, Func<Task> work) => Resume(() => _ = work());
+
     /// <summary>Says why no handler of an actor may start now, as a sentence for its caller; null if one may.</summary>
     /// <param name="key">The actor's key.</param>
     string? RefusalFor(string key) => null;

@@ -166,6 +166,7 @@ internal sealed class RecordKeeper(
     /// <param name="answer">What its caller gets.</param>
     public void Complete(Decision decision, ActorJob job, Outcome answer)
     {
+        if (job is { Steps: { } steps, Outcome.HasResult: true }) AddReleases(decision, job, steps.Released);
         if (job.Record is not { } record || job.IsIgnored) return;
         if (IsFormer(job)) decision.Closed = record.Former?.Id ?? record.Id;
         var kept = job.Change.Inbox?.Kept;
@@ -225,13 +226,19 @@ internal sealed class RecordKeeper(
     private Saving? AddChange(Decision decision, ActorJob job, RecordPhase phase)
     {
         (decision.Record, var released, var saving) = job.Record!.Take(phase);
-        if (released.Count == 0) return saving;
+        AddReleases(decision, job, released);
+        return saving;
+    }
+
+    private void AddReleases(Decision decision, ActorJob job, List<ReleasedCall> released)
+    {
+        if (released.Count == 0) return;
         var slots = store.Slots.Group >= store.Groups ? store.Slots.Owners.RunAround(job.Slot).ToSpan() : null;
         var caller = new Caller { Source = sequencer.Source, Term = leader.Term.Value };
         var own = new Call { Caller = caller, CallerSlots = slots };
         own.Releases.Add(released.Where(call => scheduler.Host.OwnerOf(call.Slot) == scheduler.Host.Group));
         if (own.Releases.Count > 0) decision.Release = own.ToByteString();
-        if (own.Releases.Count == released.Count) return saving;
+        if (own.Releases.Count == released.Count) return;
         foreach (var same in released.GroupBy(call => (Owner: scheduler.Host.OwnerOf(call.Slot), Slot.FirstOwnerOf(call.Slot))))
         {
             if (same.Key.Owner == scheduler.Host.Group) continue;
@@ -242,8 +249,6 @@ internal sealed class RecordKeeper(
                 decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());
             }
         }
-
-        return saving;
     }
 }
 

@@ -37,7 +37,9 @@ internal static class Steps
 
     public static string Describe(this RecordStep step) => step.Method.Length == 0
         ? "a command under release 0.5"
-        : $"{step.Method} {step.Text.ToStringUtf8()}{(step.Text.Length == TextBytes ? "…" : "")} to {step.Actor}";
+        : $"{step.Method} {step.Arguments()} to {step.Actor}";
+
+    public static string Arguments(this RecordStep step) => step.Text.ToStringUtf8() + (step.Text.Length == TextBytes ? "…" : "");
 
     /// <summary>Returns what the id of a handler's command derives from, besides the handler's identity.</summary>
     /// <param name="step">The command.</param>

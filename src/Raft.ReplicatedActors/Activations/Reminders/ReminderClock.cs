@@ -34,16 +34,27 @@ internal sealed class ReminderClock(
     /// <summary>When the reminder of each actor was fired, and when it was put off.</summary>
     private readonly Dictionary<string, TimeSpan> _underWay = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (TimeSpan At, Guid Reminder)> _putOff = new(StringComparer.Ordinal);
+    private readonly UndatedReminders _undated = new(actors.Due, scheduler.Host.Workflows.Build);
+
+    /// <summary>When the undated reminders need another pass, because one was left out; null if they need none.</summary>
+    private TimeSpan? _nextPass;
     private (IDisposable Timer, TimeSpan At)? _alarm;
     private bool _isPosted;
     private bool _isOver;
 
     private TimeSpan Now => scheduler.Turns.Now;
 
-    /// <summary>The term begins, or an entry that is no decision has changed dates.</summary>
+    /// <summary>The term begins, or actors have arrived.</summary>
     public void Begin()
     {
-        if (actors.Due.All.Any()) LookSoon();
+        _undated.Begin();
+        OnDatesChanged();
+    }
+
+    /// <summary>The clock has jumped, or an entry that is no decision has changed dates.</summary>
+    public void OnDatesChanged()
+    {
+        if (!_undated.IsOver || actors.Due.All.Any()) LookSoon();
     }
 
     /// <summary>A job has left its actor: its decision was applied, or it has had no effect.</summary>
@@ -53,7 +64,7 @@ internal sealed class ReminderClock(
         if (isOwn)
         {
             _underWay.Remove(job.Key);
-            if (!isApplied) _putOff[job.Key] = (Now, job.RepeatableId);
+            if (!isApplied) PutOff(job.Key, job.RepeatableId, job.Dated);
             else if (job is { Outcome.HasResult: false, Change.Inbox: null or { Kept: null }, Call.IfRefused: null })
                 scheduler.LogLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
         }
@@ -115,16 +126,41 @@ internal sealed class ReminderClock(
             if (!isFull || DueOf(key, date, isFull).Any()) fired.Add(key);
         }
 
+        if (!isFull) fired.AddRange(TakeUndated(room - fired.Count, date));
         if (!isAnyDue) _putOff.Clear();
         if (wait is { } time) Arm(now, time);
         foreach (var key in fired.Distinct()) Fire(key, date, isFull);
+        if (!_undated.IsOver || _nextPass is not null) Arm(now, Timeout);
+    }
+
+    private List<string> TakeUndated(int room, long date)
+    {
+        if (_undated.IsOver && _nextPass <= Now)
+        {
+            _nextPass = null;
+            _undated.Begin();
+        }
+
+        return _undated.Take(room, key =>
+        {
+            if (_underWay.ContainsKey(key)) _nextPass ??= Now + Timeout;
+            return !_underWay.ContainsKey(key) && !sequencer.Steps.Has(key) && DueOf(key, date, isFull: false).Any();
+        });
+    }
+
+    private void PutOff(string key, Guid id, DatedReminder? dated)
+    {
+        _putOff[key] = (Now, id);
+        if (dated is not null && Undated.Is(dated.Due)) _nextPass ??= Now + Timeout;
     }
 
     /// <summary>Above the quota, only commands that free space are due.</summary>
     private IEnumerable<Work> DueOf(string key, long date, bool isFull)
     {
         var (inbox, (kind, name)) = (inboxes.Of(key), ActorKey.Parse(key));
-        var reminders = (actors.Find(key)?.Reminders ?? []).Where(one => one.Dated?.Due <= date)
+        var reminders = (actors.Find(key)?.Reminders ?? [])
+            .Where(one => one.Dated?.Due is { } due
+                && (Undated.Is(due) ? _undated.IsDue(due) && !sequencer.Steps.Has(key) : due <= date))
             .Select(one => new Work(one.Dated!.Due, one.Effect, () => CallOf(kind, name, one)) { Dated = one.Dated });
         var retries = inbox.Due.TakeWhile(lane => lane.Due <= date).Select(lane => inbox.FirstOf(lane.Lane)!)
             .Select(one => new Work(one.Due, ReceivedMessages.IdOf(one.Id), () => Inbox.CallOf(one)) { Retried = one });
@@ -141,7 +177,7 @@ internal sealed class ReminderClock(
         _underWay[key] = Now;
         if (sequencer.Submit(work.NewCall(), command: null, work.Dated, retried: work.Retried) is not null) return;
         _underWay.Remove(key);
-        _putOff[key] = (Now, work.Id);
+        PutOff(key, work.Id, work.Dated);
     }
 
     private void Arm(TimeSpan now, TimeSpan wait)

@@ -28,6 +28,11 @@ internal static class ReplicatedActorsArrows
             Arrows.Root, "Protocol", "Typed", "Requests", "Collections", "Search", "States", "Shapes", "Indexes", "Events",
             "Kinds", "Storage", "Clients",
         ]),
+        ("Workflows",
+        [
+            Arrows.Root, "Protocol", "Typed", "Requests", "Collections", "Search", "States", "Kinds", "Storage", "Clients",
+            "Activations",
+        ]),
         ("Reads",
         [
             Arrows.Root, "Protocol", "Requests", "Ordering", "Collections", "States", "Shapes", "Indexes", "Events", "Kinds",
@@ -55,7 +60,7 @@ internal static class ReplicatedActorsArrows
         ("Hosting",
         [
             Arrows.Root, "Protocol", "Projections", "Shapes", "Events", "Kinds", "Storage", "Clients", "Activations", "Slots",
-            "Workers", "Inspection", "Runtime",
+            "Workers", "Inspection", "Runtime", "Workflows",
         ]),
     ]);
 }
