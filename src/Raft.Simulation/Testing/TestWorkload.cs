@@ -36,6 +36,7 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
         OnRehearsalFailed = differences.Add,
         HeldDeliveries = ActorHost.DefaultHeldDeliveries,
         Heap = HeapBudget.Ample,
+        Workflows = base.ActorsOf(process).Workflows with { Evicts = true },
 
         // Their polls would be nearly all the work of a simulated day.
         Projections = Group.Nodes.Count > 1

@@ -25,6 +25,9 @@ internal sealed class History(Guid run)
 
     public bool IsCancelled { get; private set; }
 
+    /// <summary>Whether an operator has taken something that had failed as not done.</summary>
+    public bool IsForced { get; private set; }
+
     /// <summary>The steps that have not ended, in their order.</summary>
     public IEnumerable<OpenStep> Open => _open.Values;
 
@@ -59,7 +62,8 @@ internal sealed class History(Guid run)
                 signals.Enqueue(entry);
                 UnreadCount++;
                 break;
-            case EntryKind.Cancelled or EntryKind.Forced: IsCancelled = true; break;
+            case EntryKind.Cancelled: IsCancelled = true; break;
+            case EntryKind.Forced: IsCancelled = IsForced = true; break;
             case EntryKind.Resumed:
                 foreach (var open in _open.Values) open.Resume(entry.At);
                 break;

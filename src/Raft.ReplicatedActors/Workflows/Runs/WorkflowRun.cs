@@ -12,6 +12,8 @@ namespace Raft.ReplicatedActors.Workflows.Runs;
 /// </summary>
 internal sealed class WorkflowRun
 {
+    private const string Cancelled = "The workflow was cancelled.";
+
     private readonly ActorKind _kind;
     private readonly Guid _run;
     private readonly IServiceProvider? _services;
@@ -263,13 +265,13 @@ internal sealed class WorkflowRun
         }
         catch (Exception e) when (e is ActorRefusedException || (e is OperationCanceledException && _isCancelled))
         {
-            UndoReason = e is ActorRefusedException ? e.Message : "The workflow was cancelled.";
+            UndoReason = e is ActorRefusedException ? e.Message : Cancelled;
         }
         catch (Exception e)
         {
             // The user's code may throw anything.
             await FailAsync(Threw("The method", e)).ConfigureAwait(true);
-            UndoReason = "An operator has cancelled the workflow, and has taken what had failed as not done.";
+            UndoReason = Cancelled;
         }
 
         await UndoAsync().ConfigureAwait(true);
@@ -291,7 +293,6 @@ internal sealed class WorkflowRun
             {
                 // The user's code may throw anything.
                 await FailAsync(Threw("An undo action", e)).ConfigureAwait(true);
-                UndoReason += " An operator has skipped an undo action that had failed.";
             }
         }
 

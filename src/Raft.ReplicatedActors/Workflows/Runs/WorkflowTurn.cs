@@ -17,6 +17,7 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
 {
     private const int MaxBytes = 16 << 20;
     private const int ManySteps = 1000;
+    private const string Forced = "An operator has forced it past a failure, so a part of its work may not be undone.";
 
     private readonly StepExchange _steps = job.Steps!;
     private readonly WorkflowSettings _settings = job.Host.Workflows;
@@ -225,7 +226,7 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         else if (Method.End is { } end)
         {
             state.Result = end.Value;
-            End(end.Status, Method.UndoReason);
+            End(end.Status, History.IsForced ? $"{Forced} {Method.UndoReason}".TrimEnd() : Method.UndoReason);
         }
         else
         {

@@ -95,8 +95,10 @@ public sealed class HostedClusterTests : IAsyncLifetime
 
     private async Task<(IHost Leader, IHost[] Others)> LeaderAsync()
     {
-        var statuses = await Task.WhenAll(_hosts.Select(
-            h => h.Services.GetRequiredService<RaftGroup>().GetStatusAsync(TestHost.Patience)));
+        // On a busy machine an election may follow the first write.
+        var statuses = await Eventually.GetAsync(
+            () => Task.WhenAll(_hosts.Select(h => h.Services.GetRequiredService<RaftGroup>().GetStatusAsync(TestHost.Patience))),
+            all => all.Count(s => s.Role == RaftRole.Leader) == 1);
         var leader = Array.FindIndex(statuses, s => s.Role == RaftRole.Leader);
         return (_hosts[leader], [.. _hosts.Where((_, i) => i != leader)]);
     }

@@ -1,0 +1,150 @@
+using Raft.ReplicatedActors.Workflows;
+
+namespace Raft.Hosting.Tests.Workflows;
+
+/// <summary>Workflows that stop instead of guessing.</summary>
+public sealed class PauseTests
+{
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    public static TheoryData<string> Mistakes => [.. Bodies.Keys];
+
+    private static Dictionary<string, Func<Script, Task>> Bodies => new()
+    {
+        ["awaits something that is not in its history"] = _ => new TaskCompletionSource().Task,
+        ["within a step, which a replay skips"] = w => w.Work("a", _ => w.Shelf.Count()),
+        ["uses a member of its workflow within a step"] = w => w.Work("a", _ => Task.FromResult(w.UtcNow)),
+        ["returns without having awaited the step 'a'"] = w => Task.FromResult(w.Do("a")),
+        ["has 600002 bytes, and a workflow can keep 500 KiB"] = w => w.Work("a", _ => Task.FromResult(new string('x', 600_000))),
+        ["has more than 10000 steps"] = w => Task.WhenAll(Enumerable.Range(0, 10_001).Select(_ => w.Do("a"))),
+        ["which no signal is exactly"] = w => w.Wait<IDisposable>(),
+        ["await RunAsync, which runs it as a child"] = w => w.Other("b").GetResultAsync(),
+        ["a RetryPolicy that drops it"] = w => w.Do("a", retry: RetryPolicy.Never),
+        ["leave it out, since each takes effect once"] = w => w.Shelf.WithIdempotencyKey(new("k")).Put(1),
+    };
+
+    [Theory, MemberData(nameof(Mistakes))]
+    public void A_mistake_pauses_the_workflow_even_if_the_method_catches_everything(string why)
+    {
+        var play = new Play(async (w, _) =>
+        {
+            w.Undo(() => w.Do("undo"));
+            await Record.ExceptionAsync(() => Bodies[why](w));
+            return "";
+        });
+        play.Test(async (test, flow) =>
+        {
+            await flow.PausedAsync(why);
+            Assert.Empty(play.Log);
+        });
+    }
+
+    [Fact]
+    public void Exhausted_retries_reach_neither_a_catch_nor_a_finally_and_a_resumption_tries_again()
+    {
+        var (isDown, ends) = (true, 0);
+        var play = new Play(async (w, _) =>
+        {
+            try
+            {
+                return await w.Do("charge", then: () => _ = isDown ? throw new IOException("Down.") : 0, retry: new() { MaxAttempts = 3 });
+            }
+            finally
+            {
+                ends++;
+            }
+        });
+        play.Test(async (test, flow) =>
+        {
+            await test.AdvanceAsync(Day);
+            await flow.PausedAsync("Step 1, the step 'charge', has had its last attempt. IOException: Down.");
+            Assert.Equal((3, 0), (play.Keys.Count, ends));
+            isDown = false;
+            await test.OrderAsync(WorkflowOrder.Resume);
+            Assert.Equal("charge", await flow.GetResultAsync());
+            Assert.Single(play.Keys.Distinct());
+        });
+    }
+
+    [Fact]
+    public void An_exception_pauses_without_an_undo_and_the_mended_method_goes_on_after_its_steps()
+    {
+        var isMended = false;
+        var play = new Play(async (w, _) =>
+        {
+            var slow = w.Do("slow", seconds: 10);
+            await w.Do("charge");
+            w.Undo(() => w.Do("refund"));
+            return isMended ? await w.Do("ship") + await slow : throw new FormatException("Oops.");
+        });
+        play.Test(async (test, flow) =>
+        {
+            await test.AdvanceAsync(Day);
+            await flow.PausedAsync("The method of Script has thrown FormatException: Oops.");
+            isMended = true;
+            await test.OrderAsync(WorkflowOrder.Resume);
+            Assert.Equal("shipslow", await flow.GetResultAsync());
+            Assert.Equal(["charge", "slow", "ship"], play.Log);
+        });
+    }
+
+    [Theory]
+    [InlineData(2, "asks for the call of Take {\"Count\":2} to Shelf/shelf there")]
+    [InlineData(0, "has ended there")]
+    public void A_run_that_differs_from_its_history_sends_nothing_and_goes_on_with_the_former_build(int count, string why)
+    {
+        var taken = 1;
+        new Play(async (w, _) => taken == 0 ? "" : $"{await w.Shelf.Take(taken)} {(await w.WaitFor(1))?.Text}").Test(async (test, flow) =>
+        {
+            taken = count;
+            await flow.SignalAsync(new Note("in time"));
+            await flow.PausedAsync($"step 1 was the call of Take {{\"Count\":1}} to Shelf/shelf, and this build {why}");
+            await test.AdvanceAsync(2 * Day);
+            taken = 1;
+            await test.OrderAsync(WorkflowOrder.Resume);
+            Assert.Equal("9 in time", await flow.GetResultAsync());
+        });
+    }
+
+    [Fact]
+    public void A_signal_that_comes_too_late_for_a_paused_wait_does_not_count()
+    {
+        var isBroken = false;
+        new Play(async (w, _) => isBroken ? throw new FormatException() : $"{await w.WaitFor(1) is null}").Test(async (test, flow) =>
+        {
+            isBroken = true;
+            await test.AdvanceAsync(2 * Day);
+            await flow.SignalAsync(new Note("late"));
+            isBroken = false;
+            await test.OrderAsync(WorkflowOrder.Resume);
+            Assert.Equal("True", await flow.GetResultAsync());
+        });
+    }
+
+    [Fact]
+    public void A_result_that_this_build_would_misread_pauses_the_workflow()
+    {
+        var play = new Play(async (w, _) => (await w.Work("a", _ => Task.FromResult(new Note("x")))).Text + await w.Wait<int>());
+        play.Test(async (test, flow) =>
+        {
+            play.Body = async (w, _) => (await w.Work("a", _ => Task.FromResult(new Renamed("x")))).Words + await w.Wait<int>();
+            await flow.SignalAsync(1);
+            await flow.PausedAsync("This build would misread the result of the step 'a'");
+        });
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public void A_history_that_outgrows_its_limit_pauses_that_workflow_alone() => new Play(async (w, count) =>
+    {
+        await Task.WhenAll(Enumerable.Range(0, count).Select(_ => w.Work("a", _ => Task.FromResult(new string('x', 500_000)))));
+        return await w.Do("end");
+    }).Simulation.Test(async test =>
+    {
+        await test.Actors.GetWorkflow<Script>("a").StartAsync(26);
+        await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+        await test.Actors.GetWorkflow<Script>("a").PausedAsync("has grown beyond 16 MiB");
+        Assert.Equal("end", await test.Actors.GetWorkflow<Script>("b").RunAsync(0));
+    });
+
+    public sealed record Renamed(string Words);
+}
