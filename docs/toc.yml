@@ -37,6 +37,8 @@
           href: actors/messages.md
         - name: Transactions
           href: actors/transactions.md
+        - name: Workflows
+          href: actors/workflows.md
         - name: Reminders and timers
           href: actors/reminders.md
         - name: Failed messages

@@ -54,7 +54,8 @@ internal sealed class CommandSequencer
         _locks = new TransactionLocks(scheduler, Wake);
         (Keeper, Cycles) = (new MessageKeeper(store, this), new WaitCycles(this, _locks, scheduler.Host, scheduler.Turns));
         _screening = new Screening(store, scheduler.Catalog, Keeper);
-        (Steps, _reminders) = (new RunningSteps(this, scheduler), new ReminderClock(this, scheduler, store.Actors, store.Inboxes));
+        Steps = new RunningSteps(this, scheduler);
+        _reminders = new ReminderClock(this, scheduler, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, scheduler, store, _locks, _unsettled);
         _reminders.Begin();
         _advances = scheduler.Host.Clock?.WhenAdvanced(() => scheduler.Turns.Post(OnClockAdvanced));

@@ -18,7 +18,7 @@ public interface IWorkflow<out TWorkflow>
     /// <param name="signal">The signal, which is stored as JSON of up to 256 KiB.</param>
     /// <param name="key">Identifies the signal if the caller sends it again; null if it does not.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ActorRefusedException">The workflow was not started, has ended, or has too many unread signals.</exception>
+    /// <exception cref="ActorRefusedException">It was not started, has ended, or has too many unread signals.</exception>
     /// <exception cref="RaftClientException">The type says whether the workflow has the signal.</exception>
     Task SignalAsync(object signal, IdempotencyKey? key = null, CancellationToken cancellationToken = default);
 

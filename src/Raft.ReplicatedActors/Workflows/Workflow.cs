@@ -82,7 +82,7 @@ public abstract class Workflow
     /// can't use the workflow's members, except for its id.
     /// </param>
     /// <param name="retry">When it is retried; the workflow pauses after the last attempt. By default, for about an hour.</param>
-    /// <param name="timeout">How long an attempt may take, up to a day. By default the <c>HandlerTimeout</c> of the actors.</param>
+    /// <param name="timeout">How long an attempt may take, up to a day. By default <c>HandlerTimeout</c>.</param>
     /// <exception cref="ActorRefusedException">The function has thrown it.</exception>
     /// <exception cref="OperationCanceledException">The workflow was cancelled before the step began.</exception>
     protected Task<T> Step<T>(

@@ -91,5 +91,5 @@ public static class WorkflowReferences
         HandleOf(workflow).RunAsync<TInput, bool>(input, cancellationToken);
 
     private static IWorkflowHandle HandleOf(IWorkflow<Workflow> workflow) => workflow as IWorkflowHandle
-        ?? throw new ArgumentException("This is not a reference to a workflow: pass the result of GetWorkflow.", nameof(workflow));
+        ?? throw new ArgumentException("This is no reference to a workflow: pass the result of GetWorkflow.", nameof(workflow));
 }

@@ -39,7 +39,8 @@ internal static class Steps
         ? "a command under release 0.5"
         : $"{step.Method} {step.Arguments()} to {step.Actor}";
 
-    public static string Arguments(this RecordStep step) => step.Text.ToStringUtf8() + (step.Text.Length == TextBytes ? "…" : "");
+    public static string Arguments(this RecordStep step) =>
+        step.Text.ToStringUtf8() + (step.Text.Length == TextBytes ? "…" : "");
 
     /// <summary>Returns what the id of a handler's command derives from, besides the handler's identity.</summary>
     /// <param name="step">The command.</param>

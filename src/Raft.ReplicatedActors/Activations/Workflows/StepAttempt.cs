@@ -6,7 +6,7 @@ namespace Raft.ReplicatedActors.Activations.Workflows;
 
 #pragma warning disable CA1001 // The source of the token has no timer, and an abandoned function may use it at any time.
 
-/// <summary>One attempt of a workflow's step or call, which runs beside the workflow's queue. The turn owns its outcome.</summary>
+/// <summary>One attempt of a workflow's step or call, which runs beside its queue. The turn owns its outcome.</summary>
 /// <param name="step">The number of the step.</param>
 /// <param name="name">What the attempts that share a limit have in common, for errors.</param>
 internal abstract class StepAttempt(int step, string name)

@@ -2,7 +2,7 @@ using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Workflows.Runs;
 
-/// <summary>A history in memory, with the method that has been replayed through it. Both follow from the stored entries.</summary>
+/// <summary>A history in memory, with the method replayed through it. Both follow from the stored entries.</summary>
 /// <param name="history">What the entries add up to.</param>
 /// <param name="method">Null if the method is not needed, as while the workflow is paused.</param>
 internal sealed class LoadedRun(History history, WorkflowRun? method) : IDisposable

@@ -9,7 +9,7 @@ namespace Raft.ReplicatedActors.Workflows.Runs;
 /// <param name="job">Its job.</param>
 internal readonly struct StepOutcomes(WorkflowTurn turn, ActorJob job)
 {
-    /// <summary>An attempt may have ended the process that ran it, so the pauses grow quickly, and then the workflow pauses.</summary>
+    /// <summary>An attempt may have ended its process, so the delays grow quickly, and then the workflow pauses.</summary>
     private static readonly TimeSpan[] AfterInterruptions =
         [TimeSpan.Zero, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(3)];
 
@@ -34,9 +34,10 @@ internal readonly struct StepOutcomes(WorkflowTurn turn, ActorJob job)
             ? $"{StoredName.LocalOf(thrown.Type)}: {thrown.Message}"
             : answer.Refused + answer.Failed);
         var failed = new HistoryEntry(EntryKind.Failed, turn.Now, step.Number) { Text = text, IsAnswer = outcome.IsOfReceiver };
-        if (answer.HasResult) turn.Add(new HistoryEntry(EntryKind.Ended, turn.Now, step.Number) { Value = WorkflowValues.Store(answer) });
+        var ended = new HistoryEntry(EntryKind.Ended, turn.Now, step.Number);
+        if (answer.HasResult) turn.Add(ended with { Value = WorkflowValues.Store(answer) });
         else if (!isRefused) turn.Add(failed with { Due = outcome.IsHopeless ? null : NextAttempt(step) });
-        else turn.Add(new HistoryEntry(EntryKind.Refused, turn.Now, step.Number) { Text = text });
+        else turn.Add(ended with { Kind = EntryKind.Refused, Text = text });
 
         // A recorded refusal would stop each replay at the same place, although its cause may be gone.
         if (isRefused && step.Began.IsUndo && turn.Method is { IsUndoRefused: true })
@@ -54,7 +55,7 @@ internal readonly struct StepOutcomes(WorkflowTurn turn, ActorJob job)
         });
     }
 
-    /// <summary>Only the method knows the policy. Without that, the workflow is paused, and the step waits for its resumption.</summary>
+    /// <summary>Only the method knows the policy. A paused workflow has none, so its step waits for the resumption.</summary>
     private long? NextAttempt(OpenStep step) =>
         turn.Method?.RequestOf(step.Number) is AttemptRequest { Retry: var retry } && step.Failures + 1 < retry.MaxAttempts
             ? turn.Now + (long)retry.DelayAfter(step.Failures + 1).TotalMilliseconds

@@ -12,7 +12,7 @@ internal class StepRequest(HistoryEntry began) : TaskCompletionSource<HistoryEnt
 {
     public HistoryEntry Began { get; set; } = began;
 
-    /// <summary>For a wait: returns when it ends if it begins at a date, both as Unix time in milliseconds; null for never.</summary>
+    /// <summary>Returns the end of a wait from its beginning, as Unix time in milliseconds; null if it has none.</summary>
     public Func<long, long>? DueOf { get; init; }
 
     /// <summary>Whether it is a delay or the wait for a signal, which a cancellation ends.</summary>

@@ -30,7 +30,7 @@ internal static class Waits
         return await run.ReadAsync<TSignal>(signal.Value, $"the signal {name}").ConfigureAwait(true);
     }
 
-    /// <summary>The end of a child comes as a signal with a name of its own, so it may overtake the answer to the start.</summary>
+    /// <summary>The end of a child comes as a signal of its own, so it may overtake the answer to the start.</summary>
     public static async Task<TResult> RunChildAsync<TWorkflow, TResult>(WorkflowRun run, string id, StartWorkflow start)
     {
         var child = ActorKey.Of(run.Calls.Catalog.KindOf(typeof(TWorkflow)).Name, id);

@@ -35,7 +35,8 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
         var input = (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(start.Json));
         if (Context.Exists)
         {
-            if (start.Child != State.Child) throw new ActorRefusedException($"{Name} exists, and a child needs an id of its own.");
+            if (start.Child != State.Child)
+                throw new ActorRefusedException($"{Name} exists, and a child needs an id of its own.");
             if (input != State.Input) throw new ActorRefusedException($"{Name} was started with another input.");
             return;
         }
@@ -59,7 +60,7 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
         Turn(turn =>
         {
             if (turn.History.UnreadCount >= MaxUnread || turn.IsTooLarge)
-                throw Outcomes.CallRefused($"{Name} has no room for a further signal until it has read the others.").ToException();
+                throw Outcomes.CallRefused($"{Name} has no room for a signal until it has read the others.").ToException();
             turn.Add(new HistoryEntry(EntryKind.Signalled, turn.Now) { Name = signal.Name, Value = signal.Stored });
         });
     }

@@ -53,7 +53,8 @@ internal sealed class WorkflowCalls(WorkflowRun run, ActorCatalog catalog) : IAc
     private async Task<T> ResultAsync<T>(Task<HistoryEntry> call, object message)
     {
         var ended = await call.ConfigureAwait(true);
-        if (ended.Value is null) throw run.Refuse($"expects a result of {StoredName.Of(message.GetType()).Short}, which had none");
+        if (ended.Value is null)
+            throw run.Refuse($"expects a result of {StoredName.Of(message.GetType()).Short}, which had none");
         return await run.ReadAsync<T>(ended.Value, message).ConfigureAwait(true);
     }
 }

@@ -60,8 +60,8 @@ internal sealed class WorkflowHandle<TWorkflow>(string id, IActorClient? client,
         WorkflowReading? reading = null;
         while (reading is not { Info.EndedAt: not null })
         {
-            (reading, var position) = await Client
-                .ReadAsync<ActorOf<TWorkflow>, WorkflowReading>(id, new ReadWorkflow(WithResult: true), stop).ConfigureAwait(false);
+            var read = Client.ReadAsync<ActorOf<TWorkflow>, WorkflowReading>(id, new ReadWorkflow(WithResult: true), stop);
+            (reading, var position) = await read.ConfigureAwait(false);
             if (reading.Info is null) throw new ActorRefusedException($"{Name} was not started, or has expired.");
             if (reading.Info.EndedAt is null) reading = await WatchAsync(position, stop).ConfigureAwait(false);
         }
@@ -90,8 +90,8 @@ internal sealed class WorkflowHandle<TWorkflow>(string id, IActorClient? client,
     {
         try
         {
-            await foreach (var ended in Client.WatchAsync<ActorOf<TWorkflow>, WorkflowEnded>(id, after, stop).ConfigureAwait(false))
-                return ended.Event.Reading;
+            var events = Client.WatchAsync<ActorOf<TWorkflow>, WorkflowEnded>(id, after, stop);
+            await foreach (var ended in events.ConfigureAwait(false)) return ended.Event.Reading;
         }
         catch (EventsLostException)
         {
@@ -105,7 +105,7 @@ internal sealed class WorkflowHandle<TWorkflow>(string id, IActorClient? client,
     {
         if (context is null) return Client.TellAsync<ActorOf<TWorkflow>>(id, command, key, stop);
         if (key is not null)
-            throw new ActorDefinitionException("The signal of an actor is sent once with its commit, so it takes no idempotency key.");
+            throw new ActorDefinitionException("An actor's signal is sent once, so it takes no idempotency key.");
         context.Add(new TellActor(typeof(TWorkflow), id, command));
         return Task.CompletedTask;
     }

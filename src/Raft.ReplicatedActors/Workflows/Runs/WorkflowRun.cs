@@ -32,7 +32,7 @@ internal sealed class WorkflowRun
     private bool _isUndoing;
     private Problem? _mistake;
 
-    /// <summary>An exception that has ended the method or an undo action, and what an operator's cancellation continues.</summary>
+    /// <summary>An exception that has ended the method or an undo action, and what a forced cancellation continues.</summary>
     private (Problem Problem, TaskCompletionSource Forced)? _failure;
     private TaskCompletionSource? _settled;
 
@@ -242,7 +242,7 @@ internal sealed class WorkflowRun
         forced.SetResult();
     }
 
-    /// <summary>What has not begun never does. A function or a call that has begun may still take effect, so it goes on.</summary>
+    /// <summary>What has not begun never does. An attempt that has begun may still take effect, so it goes on.</summary>
     private void CancelWaits()
     {
         int[] waits = [.. _open.Where(one => one.Value.IsWait).Select(one => one.Key).Order()];

@@ -150,7 +150,8 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         if (History.Open.Any(step => step.LastFailure is not null)) return;
         for (var hasMoved = true; hasMoved && MayGoOn();)
         {
-            while (method.NewWaits.First?.Value is { } wait && MayGoOn()) Record(wait.Began with { Due = wait.DueOf?.Invoke(Now) });
+            while (method.NewWaits.First?.Value is { } wait && MayGoOn())
+                Record(wait.Began with { Due = wait.DueOf?.Invoke(Now) });
             hasMoved = false;
             foreach (var step in History.Open.Where(step => !step.HasAttempts).ToArray())
             {
@@ -250,7 +251,8 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         const int MaxRepeatedLength = 2 << 10;
         (state.Status, state.EndedAt, _steps.StopsAll) = (status, job.UtcNow, true);
         state.Reason = reason is null ? null : ErrorTexts.Shortened(reason);
-        job.Context.Publish(new WorkflowEnded(state.Result?.Length > MaxRepeatedLength ? null : new(state.ToInfo(), state.Result)));
+        var isLarge = state.Result?.Length > MaxRepeatedLength;
+        job.Context.Publish(new WorkflowEnded(isLarge ? null : new WorkflowReading(state.ToInfo(), state.Result)));
         var refusal = status == WorkflowStatus.Terminated ? $"An operator has terminated {job.Key}." : state.Reason;
         if (state.Parent is { } parent) Tell(parent, new ChildEnded(state.Child!, state.Result, refusal));
     }

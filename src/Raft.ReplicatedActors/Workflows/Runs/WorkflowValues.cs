@@ -49,8 +49,8 @@ internal readonly struct WorkflowValues(ActorCatalog catalog)
         var outcome = Outcomes.Done(catalog.Codec.Write(value));
         if (outcome.Result.Length > maxBytes)
             throw new ActorDefinitionException(
-                $"{subject} has {outcome.Result.Length} bytes, and a workflow can keep {Readable.Bytes(maxBytes)} of it: store the "
-                + "data elsewhere, and pass its name.");
+                $"{subject} has {outcome.Result.Length} bytes, and a workflow can keep {Readable.Bytes(maxBytes)} of it: "
+                + "store the data elsewhere, and pass its name.");
         outcome.ResultShape = catalog.Shapes.Results.TextOf(typeof(T), typeof(string));
         return outcome;
     }

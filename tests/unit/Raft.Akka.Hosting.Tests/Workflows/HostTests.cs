@@ -94,6 +94,7 @@ public sealed class HostTests : IDisposable
     {
         var builder = Service.Builder(_root, "Production", settings);
         builder.Services.AddSingleton(new Stage(play, TimeProvider.System));
-        return Service.StartAsync(builder.UseRaft(raft => raft.AddActors(actors => actors.AddWorkflow<Script>().Add<Shelf>())).Build());
+        builder.UseRaft(raft => raft.AddActors(actors => actors.AddWorkflow<Script>().Add<Shelf>()));
+        return Service.StartAsync(builder.Build());
     }
 }

@@ -47,7 +47,8 @@ public sealed class PauseTests
         {
             try
             {
-                return await w.Do("charge", then: () => _ = isDown ? throw new IOException("Down.") : 0, retry: new() { MaxAttempts = 3 });
+                return await w.Do(
+                    "charge", then: () => _ = isDown ? throw new IOException("Down.") : 0, retry: new() { MaxAttempts = 3 });
             }
             finally
             {
@@ -94,7 +95,8 @@ public sealed class PauseTests
     public void A_run_that_differs_from_its_history_sends_nothing_and_goes_on_with_the_former_build(int count, string why)
     {
         var taken = 1;
-        new Play(async (w, _) => taken == 0 ? "" : $"{await w.Shelf.Take(taken)} {(await w.WaitFor(1))?.Text}").Test(async (test, flow) =>
+        var play = new Play(async (w, _) => taken == 0 ? "" : $"{await w.Shelf.Take(taken)} {(await w.WaitFor(1))?.Text}");
+        play.Test(async (test, flow) =>
         {
             taken = count;
             await flow.SignalAsync(new Note("in time"));
@@ -110,7 +112,8 @@ public sealed class PauseTests
     public void A_signal_that_comes_too_late_for_a_paused_wait_does_not_count()
     {
         var isBroken = false;
-        new Play(async (w, _) => isBroken ? throw new FormatException() : $"{await w.WaitFor(1) is null}").Test(async (test, flow) =>
+        var play = new Play(async (w, _) => isBroken ? throw new FormatException() : $"{await w.WaitFor(1) is null}");
+        play.Test(async (test, flow) =>
         {
             isBroken = true;
             await test.AdvanceAsync(2 * Day);

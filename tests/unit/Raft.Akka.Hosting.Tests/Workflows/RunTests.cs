@@ -12,7 +12,8 @@ public sealed class RunTests
     [Fact]
     public void Each_step_and_call_takes_effect_once_although_the_method_is_replayed()
     {
-        var play = new Play(async (w, _) => $"{await w.Do("a")} {await w.Shelf.Take(3)} {await w.Do("a")} {await w.Shelf.Count()}");
+        var play = new Play(
+            async (w, _) => $"{await w.Do("a")} {await w.Shelf.Take(3)} {await w.Do("a")} {await w.Shelf.Count()}");
         play.Test(async (test, flow) =>
         {
             Assert.Equal("a 7 a 7", await flow.GetResultAsync());
@@ -173,7 +174,8 @@ public sealed class RunTests
     [Fact]
     public void A_fan_out_runs_a_hundred_steps_at_a_time()
     {
-        var play = new Play(async (w, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 250).Select(i => w.Do("x", 10)))).Length}");
+        var play = new Play(
+            async (w, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 250).Select(i => w.Do("x", 10)))).Length}");
         play.Test(async (test, flow) =>
         {
             Assert.Equal(100, play.Keys.Count);

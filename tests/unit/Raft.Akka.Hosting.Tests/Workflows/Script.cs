@@ -108,7 +108,7 @@ public sealed class Shelf : ReplicatedActor<ShelfState>, IShelf
         : (State = State with { Count = State.Count - count }).Count;
 
     public async Task Put(int count) =>
-        State = State.IsJammed ? throw new ActorRefusedException("It takes nothing.") : State with { Count = State.Count + count };
+        State = State.IsJammed ? throw new ActorRefusedException("It is shut.") : State with { Count = State.Count + count };
 
     public async Task Jam(bool isJammed) => State = State with { IsJammed = isJammed };
 

@@ -145,7 +145,7 @@ public sealed class UndoTests
         throw new ActorRefusedException("No.");
     }).Test(async (test, flow) =>
     {
-        await flow.PausedAsync("the undo action does not catch that: It takes nothing.");
+        await flow.PausedAsync("the undo action does not catch that: It is shut.");
         await test.Actors.Get<IShelf>("shelf").Jam(false);
         await test.OrderAsync(WorkflowOrder.Resume);
         await flow.ReasonAsync(WorkflowStatus.Undone);
