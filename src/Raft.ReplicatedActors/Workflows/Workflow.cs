@@ -18,10 +18,6 @@ public abstract class Workflow
 {
     private WorkflowRun? _run;
 
-    private protected Workflow()
-    {
-    }
-
     /// <summary>The id with which the workflow was started.</summary>
     protected string Id => Own.Id;
 

@@ -1,9 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
-using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations;
-using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
 
