@@ -40,8 +40,13 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     public ProcessTasks Tasks => _tasks ??= new ProcessTasks(this, world.System.Scheduler);
 
     /// <summary>Returns the client by which that code reaches a group. Its actor starts with the first request.</summary>
-    public ProcessClient ClientOf(SimulatedGroup group) => new(
-        () => (_clients.GetValueOrDefault(group) ?? (_clients[group] = new NodeClient(group, this))).Client, Tasks.WhenAsync);
+    public ProcessClient ClientOf(SimulatedGroup group, Action? onRequest = null) => new(
+        () =>
+        {
+            onRequest?.Invoke();
+            return (_clients.GetValueOrDefault(group) ?? (_clients[group] = new NodeClient(group, this))).Client;
+        },
+        Tasks.WhenAsync);
 
     /// <summary>The process has made a step.</summary>
     public void Observe()

@@ -4,7 +4,7 @@ namespace Raft.Simulation.Handlers;
 /// <param name="runner">The runner of its process.</param>
 /// <param name="name">Returns its name, for errors.</param>
 /// <param name="isWatched">Whether it has yet to end, and the simulation sees all that it waits for.</param>
-internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Func<bool> isWatched) : SynchronizationContext
+internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Predicate<HandlerRun> isWatched) : SynchronizationContext
 {
     private static readonly AsyncLocal<HandlerRun?> Flowing = new();
 
@@ -16,7 +16,10 @@ internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Func
 
     public string Name => name();
 
-    private bool IsStuck => _waits == 0 && isWatched();
+    /// <summary>Whether it has sent a request. A step does so through the injected client, whose waits are unseen.</summary>
+    public bool HasUsedClient { get; set; }
+
+    private bool IsStuck => _waits == 0 && isWatched(this);
 
     public void Start(Action run)
     {

@@ -18,7 +18,8 @@ internal sealed class SimulatedFixedSet(ActorProcess own, SimulatedWorld world) 
 
     public string NameOf(int number) => world.Groups[number].Settings.Group.Value;
 
-    public IRaftClient ClientOf(int number) => own.Process.ClientOf(world.Groups[number]);
+    public IRaftClient ClientOf(int number) =>
+        own.Process.ClientOf(world.Groups[number], static () => HandlerRun.Running?.HasUsedClient = true);
 
     public Task<NodeStatus> GetStatusAsync(int number, TimeSpan timeout)
     {

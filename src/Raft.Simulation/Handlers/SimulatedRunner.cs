@@ -24,14 +24,14 @@ internal sealed class SimulatedRunner(HostProcess process, SeededRandom random, 
         var run = new HandlerRun(
             this,
             () => $"{job.Call.Kind}.{job.Handler.Signature}",
-            () => !job.IsEnded && job is not ActorJob { Transaction: not null });
+            _ => !job.IsEnded && job is not ActorJob { Transaction: not null });
         Resume(() => run.Start(() => job.Run()));
     }
 
     public void Start(string name, Action<Exception> onFailure, Func<Task> work)
     {
         Task? running = null;
-        var run = new HandlerRun(this, () => name, () => running is not { IsCompleted: true });
+        var run = new HandlerRun(this, () => name, step => !step.HasUsedClient && running is not { IsCompleted: true });
         Resume(() => run.Start(() => running = work()));
     }
 

@@ -238,10 +238,10 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
 
     private Problem? FindProblem() =>
         _steps.Failure is { } failure ? new($"{job.Kind.Name} could not run its method, which must never block. {failure}")
+        : Method?.Problem is { } problem ? problem
         : History.Open.FirstOrDefault(step => step.LastFailure is not null) is { LastFailure: { } last } step
             ? new($"Step {step.Number}, {step.Began.Describe()}, has had its last attempt. {last.Text}")
-        : Method!.Problem is { } problem ? problem
-        : IsTooLarge && Method.End is null
+        : IsTooLarge && Method!.End is null
             ? new($"The history of {job.Kind.Name} has grown beyond {Limit.Text}: let its steps return less, or let a loop use "
                 + "ContinueWith.")
         : null;

@@ -96,6 +96,25 @@ public sealed class RunTests
     }
 
     [Fact]
+    public void A_step_can_use_the_injected_client()
+    {
+        IActorClient? injected = null;
+        var play = new Play(async (w, _) =>
+        {
+            await w.Shelf.Take(1);
+            return await w.Work(
+                "list", async token => string.Concat(await injected!.ListAsync<IShelf>("", "", token).ToListAsync(token)));
+        });
+        play.Simulation
+            .Services(services => services.AddSingleton(all =>
+            {
+                injected = all.GetRequiredService<IActorClient>();
+                return new Stage(play, all.GetRequiredService<TimeProvider>());
+            }))
+            .Test(async test => Assert.Equal("shelf", await test.Actors.GetWorkflow<Script>("a").RunAsync(0)));
+    }
+
+    [Fact]
     public void A_failed_call_is_retried_until_its_actor_succeeds() => new Play(async (w, _) =>
     {
         await w.Shelf.Jam(true);
