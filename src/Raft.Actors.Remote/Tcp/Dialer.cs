@@ -94,12 +94,30 @@ internal sealed class Dialer : IExtension
         IPAddress[] addresses = IPAddress.TryParse(host, out var ip)
             ? [ip]
             : await Dns.GetHostAddressesAsync(host, _settings.Family, cancellationToken).ConfigureAwait(false);
-        var socket = new Socket(ip?.AddressFamily ?? _settings.Family, SocketType.Stream, ProtocolType.Tcp);
+        var failure = new SocketException((int)SocketError.HostNotFound);
+        foreach (var address in addresses)
+        {
+            try
+            {
+                return await ConnectAsync(new IPEndPoint(address, port), cancellationToken).ConfigureAwait(false);
+            }
+            catch (SocketException e)
+            {
+                failure = e;
+            }
+        }
+
+        throw failure;
+    }
+
+    private async Task<Wire> ConnectAsync(IPEndPoint remote, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(addresses, port, cancellationToken).ConfigureAwait(false);
+            await PollingStream.ConnectAsync(socket, remote, cancellationToken).ConfigureAwait(false);
             _settings.Apply(socket);
-            return new Wire(socket);
+            return new Wire(new PollingStream(socket));
         }
         catch
         {

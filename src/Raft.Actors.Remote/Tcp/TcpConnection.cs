@@ -94,8 +94,14 @@ internal sealed class TcpConnection : AssociationHandle
     /// </summary>
     private void BeginReading(IHandleEventListener listener, byte[]? first, PeerKind kind)
     {
-        if (kind == PeerKind.Node) SpareThreads.Start("raft-connection", () => _ = ReadAsync(listener, first, blocks: true));
-        else _ = ReadAsync(listener, first, blocks: false);
+        if (kind == PeerKind.Node)
+        {
+            SpareThreads.Start("raft-connection", () => _ = ReadAsync(listener, first, blocks: true));
+            return;
+        }
+
+        _wire.ReadInPool();
+        _ = ReadAsync(listener, first, blocks: false);
     }
 
     private ValueTask<int> ReceiveAsync(bool blocks) =>

@@ -124,7 +124,7 @@ internal sealed class TcpTransport : Transport
         try
         {
             _settings.Apply(socket);
-            var wire = new Wire(socket);
+            var wire = new Wire(new PollingStream(socket));
             if (_dialer.Credentials is null) listener.Notify(new InboundAssociation(Open(wire, AddressOf(wire.Remote))));
             else if (await _handshakes.AdmitAsync(wire, _local!).ConfigureAwait(false) is var (origin, first))
                 listener.Notify(new InboundAssociation(Open(wire, origin, first)));

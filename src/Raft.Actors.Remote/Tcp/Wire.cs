@@ -10,8 +10,8 @@ using Raft.Actors.Remote.Security;
 namespace Raft.Actors.Remote.Tcp;
 
 /// <summary>The bytes of a connection, with or without TLS, and who is at its other end.</summary>
-/// <param name="socket">The socket, which is connected; this object closes it.</param>
-internal sealed class Wire(Socket socket) : IDisposable
+/// <param name="plain">The bytes of the socket; this object closes it.</param>
+internal sealed class Wire(PollingStream plain) : IDisposable
 {
     /// <summary>A message of a handshake is little more than an address.</summary>
     private const int MaxHandshakeBytes = 1024;
@@ -24,10 +24,10 @@ internal sealed class Wire(Socket socket) : IDisposable
         OperatingSystem.IsWindows() ? OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348) : !OperatingSystem.IsMacOS();
 
     /// <summary>The other end of the socket.</summary>
-    public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
+    public IPEndPoint Remote { get; } = (IPEndPoint)plain.Socket.RemoteEndPoint!;
 
     /// <summary>The bytes.</summary>
-    public Stream Stream { get; private set; } = new PollingStream(socket);
+    public Stream Stream { get; private set; } = plain;
 
     /// <summary>The name that the peer has proven; null without TLS.</summary>
     public PeerName? Name { get; private set; }
@@ -110,13 +110,16 @@ internal sealed class Wire(Socket socket) : IDisposable
         return frame;
     }
 
+    /// <summary>No thread will block in a read of this connection.</summary>
+    public void ReadInPool() => plain.IsWatched = true;
+
     /// <summary>Closes the connection. What the peer was too slow to take is lost.</summary>
     public void Dispose()
     {
         try
         {
             // Without it, the peer could lose what it has received but not read.
-            socket.Shutdown(SocketShutdown.Both);
+            plain.Socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (IsBroken(e))
         {
