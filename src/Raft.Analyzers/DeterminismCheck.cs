@@ -23,6 +23,7 @@ internal sealed class DeterminismCheck
     private readonly List<IOperation> _changing;
     private readonly List<IOperation> _saving;
     private readonly HashSet<ISymbol> _stored;
+    private readonly Consequences _consequences;
 
     public DeterminismCheck(CallGraph graph, INamedTypeSymbol machine)
     {
@@ -33,6 +34,7 @@ internal sealed class DeterminismCheck
         _changing = Reach(first, mayRun: Runs).FindAll(operation => !IsSkipped(operation));
         _saving = Reach(CodeOf("TakeSnapshot", "Capture"));
         _stored = StoredClasses();
+        _consequences = new Consequences(graph, IsStored, IsCounter);
     }
 
     /// <param name="report">Gets the mistakes.</param>
@@ -234,18 +236,7 @@ internal sealed class DeterminismCheck
         }
     }
 
-    private bool Matters(ValueFlow flow, IOperation source) => flow.From(source).Any(step => step.User switch
-    {
-        _ when ValueFlow.AssignedBy(step.User) is { } holder => IsStored(holder),
-        IAssignmentOperation => true,
-        IReturnOperation => ValueFlow.LambdaOf(step.User) is null && !flow.IsCalled(_graph.OwnerOf(step.User)),
-        IInvocationOperation call => MayKeep(call, step.Value),
-        IExpressionStatementOperation => step.Value is IInvocationOperation { Arguments.Length: > 0 } call
-            && !call.TargetMethod.IsInSource() && ValueFlow.AssignedBy(call) is null,
-        IConditionalOperation { Type: null } choice => !OnlyTells(choice.WhenTrue) || !OnlyTells(choice.WhenFalse),
-        IThrowOperation or IUsingOperation => false,
-        _ => !ValueFlow.IsExpression(step.User),
-    });
+    private bool Matters(ValueFlow flow, IOperation source) => _consequences.Has(flow, source);
 
     private bool IsStored(ISymbol holder) => holder switch
     {
@@ -253,26 +244,6 @@ internal sealed class DeterminismCheck
         IParameterSymbol parameter => parameter.RefKind != RefKind.None,
         _ => !holder.ContainingType.IsAnonymousType && (!holder.IsInSource() || holder.ContainingType.IsTupleType
             || (!holder.IsStatic && !holder.IsGivenUp() && _stored.Contains(holder.ContainingType.OriginalDefinition))),
-    };
-
-    /// <summary>Whether the value goes to an object whose code is unknown, such as a collection.</summary>
-    private static bool MayKeep(IInvocationOperation call, IOperation value) => call.Instance != value
-        && call.Instance?.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String, Name: not "TimeProvider" }
-        && !call.TargetMethod.IsInSource();
-
-    /// <summary>Whether a statement does nothing but log and measure, as that about a slow command does.</summary>
-    private bool OnlyTells(IOperation? statement, int depth = 0) => statement switch
-    {
-        null or IVariableDeclarationGroupOperation => true,
-        IBlockOperation block => block.Operations.All(one => OnlyTells(one, depth)),
-        IExpressionStatementOperation inner => OnlyTells(inner.Operation, depth),
-        IConditionalAccessOperation access => OnlyTells(access.WhenNotNull, depth),
-        IConditionalOperation choice => OnlyTells(choice.WhenTrue, depth) && OnlyTells(choice.WhenFalse, depth),
-        _ when Telemetry.Is(statement) => true,
-        _ when ValueFlow.AssignedBy(statement) is IFieldSymbol or IPropertySymbol => IsCounter(ValueFlow.AssignedBy(statement)!),
-        IInvocationOperation call => depth < 4 && call.TargetMethod.IsInSource() && _graph.TargetsOf(call).All(
-            target => _graph.CodeOf(target).OfType<IBlockOperation>().Take(1).All(body => OnlyTells(body, depth + 1))),
-        _ => false,
     };
 
     /// <summary>Whether a member is in no snapshot, and so no part of the state.</summary>

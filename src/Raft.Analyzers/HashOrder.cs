@@ -10,7 +10,9 @@ namespace Raft.Analyzers;
 /// <param name="graph">The compilation.</param>
 /// <param name="flow">The code of the commands.</param>
 /// <param name="matters">Whether a value reaches the state, a result or a decision.</param>
-internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation, bool> matters)
+/// <param name="isRecorded">For a workflow: whether its history depends on the order of a call. Null for a state machine.</param>
+internal sealed class HashOrder(
+    CallGraph graph, ValueFlow flow, Func<IOperation, bool> matters, Func<IOperation, bool>? isRecorded = null)
 {
     /// <summary>Returns the places at which the order of a value takes effect; none unless that is a hash table.</summary>
     public List<IOperation> EffectsOf(IOperation table)
@@ -44,7 +46,9 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
             or "ImmutableArray" or "ImmutableList" or "ImmutableQueue" or "ImmutableStack" or "StringBuilder";
 
     /// <summary>The order of these two follows from how they were filled, and no snapshot lies in between.</summary>
-    private bool IsFilledAlike(IOperation table) => table.Type!.Name is "Dictionary" or "HashSet" && IsNew(table);
+    /// <remarks>Each replay of a workflow fills them again from the same history.</remarks>
+    private bool IsFilledAlike(IOperation table) =>
+        table.Type!.Name is "Dictionary" or "HashSet" && (isRecorded is not null || IsNew(table));
 
     private bool IsNew(IOperation value) => value.Unconverted() switch
     {
@@ -63,6 +67,9 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
     /// <summary>Whether an operation makes the order of its operand a part of the state, a result or a decision.</summary>
     private bool Keeps(IOperation user, IOperation value) => user switch
     {
+        IInvocationOperation call when isRecorded is not null && (isRecorded(call)
+            ? IsSequence(value.Unconverted().Type)
+            : call.Arguments.Any(one => one.Value is IDelegateCreationOperation && one.Descendants().Any(isRecorded))) => true,
         IInvocationOperation call when ChoosesByPlace(call, value) || Joins(call) => matters(call),
         IPropertyReferenceOperation { Property.IsIndexer: true } element when element.Instance == value =>
             IsSequence(value.Type) && ChoosesByIndex(element, element.Arguments[0].Value, value),
@@ -130,7 +137,7 @@ internal sealed class HashOrder(CallGraph graph, ValueFlow flow, Func<IOperation
         set.Target.Syntax.IsEquivalentTo(use.Syntax, topLevel: false) && set.Value.DescendantsAndSelf().Any(
             one => one is IInvocationOperation { TargetMethod.Name: "Order" or "OrderBy" or "OrderByDescending" }));
 
-    private static bool Draws(IOperation step) =>
+    private bool Draws(IOperation step) => isRecorded?.Invoke(step) ??
         CallGraph.UsedBy(step) is { ContainingType.Name: "CommandContext", Name: "Emit" or "Publish" or "NewGuid" or "Random" };
 
     /// <summary>Whether a step ends a loop and uses the element that it has come to, other than in a lookup by a value.</summary>

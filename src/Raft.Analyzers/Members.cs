@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
@@ -45,6 +46,20 @@ internal static class Members
         ["string.GetHashCode"] = Rules.Hashes,
         ["System.StringComparer.GetHashCode"] = Rules.Hashes,
         ["object.GetHashCode"] = Rules.Hashes,
+        ["System.Threading.Tasks.Task.Delay"] = WorkflowRules.Timer,
+        ["System.Threading.Thread.Sleep"] = WorkflowRules.Timer,
+        ["System.Threading.CancellationTokenSource.CancelAfter"] = WorkflowRules.Timer,
+        ["System.Threading.Tasks.Task.WhenAny"] = WorkflowRules.Race,
+        ["System.Threading.Tasks.Task.WhenEach"] = WorkflowRules.Race,
+        ["System.Threading.Tasks.Task.WaitAsync"] = WorkflowRules.Race,
+        ["System.Threading.Tasks.Task.Wait"] = WorkflowRules.Blocking,
+        ["System.Threading.Tasks.Task.WaitAll"] = WorkflowRules.Blocking,
+        ["System.Threading.Tasks.Task.WaitAny"] = WorkflowRules.Blocking,
+        ["System.Threading.Tasks.Task.Result"] = WorkflowRules.Blocking,
+        ["System.Threading.Tasks.ValueTask.Result"] = WorkflowRules.Blocking,
+        ["System.Runtime.CompilerServices.TaskAwaiter.GetResult"] = WorkflowRules.Blocking,
+        ["System.Runtime.CompilerServices.ValueTaskAwaiter.GetResult"] = WorkflowRules.Blocking,
+        ["System.Runtime.CompilerServices.ConfiguredTaskAwaitable.ConfiguredTaskAwaiter.GetResult"] = WorkflowRules.Blocking,
     };
 
     /// <summary>Types of which every member differs.</summary>
@@ -72,10 +87,18 @@ internal static class Members
         ["System.Net.Sockets.Socket"] = Rules.Outside,
         ["System.Net.Sockets.TcpClient"] = Rules.Outside,
         ["System.Net.Sockets.UdpClient"] = Rules.Outside,
+        ["System.Threading.PeriodicTimer"] = WorkflowRules.Timer,
+        ["System.Threading.Timer"] = WorkflowRules.Timer,
+        ["System.Timers.Timer"] = WorkflowRules.Timer,
+        ["System.Threading.Tasks.Parallel"] = WorkflowRules.Threads,
     };
 
     /// <summary>What an operation makes different on each node; null for nothing.</summary>
-    public static (DiagnosticDescriptor Rule, string What)? Find(IOperation operation) => operation switch
+    public static (DiagnosticDescriptor Rule, string What)? Find(IOperation operation) =>
+        FindInWorkflow(operation) is { Rule.Id: not WorkflowRules.EscapeId } found ? found : null;
+
+    /// <summary>The same, and the ways to wait that a workflow's history would lack.</summary>
+    public static (DiagnosticDescriptor Rule, string What)? FindInWorkflow(IOperation operation) => operation switch
     {
         IAwaitOperation => (Rules.Asynchrony, "await"),
         IInvocationOperation { TargetMethod.MethodKind: MethodKind.DelegateInvoke, Arguments.IsEmpty: true } call =>
@@ -144,7 +167,8 @@ internal static class Members
     /// <summary>A function that a state machine gets from its process, and that takes nothing, can't know the command.</summary>
     private static (DiagnosticDescriptor Rule, string What)? Injected(IInvocationOperation call) =>
         call.Instance is { } function && ValueFlow.Named(function) is { ContainingType: { } owner } holder
-        && (function.IsOnThis() || holder.IsPrimaryParameter()) && owner.AllInterfaces.Any(one => one.Name == "IStateMachine")
+        && (function.IsOnThis() || holder.IsPrimaryParameter())
+        && (owner.AllInterfaces.Any(one => one.Name == "IStateMachine") || owner.IsWorkflowClass())
         && owner.ConstructorParameters().Any(parameter => parameter.Type.Is(function.Type))
             ? call.Type?.Name switch
             {

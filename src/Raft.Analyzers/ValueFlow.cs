@@ -41,7 +41,10 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code, I
     }
 
     /// <summary>Returns each step of a value: what is computed from it, and what takes that. Telemetry ends the way.</summary>
-    public IEnumerable<(IOperation Value, IOperation User)> From(IOperation source)
+    public IEnumerable<(IOperation Value, IOperation User)> From(IOperation source) => From(source, ends: _ => false);
+
+    /// <summary>The same, for a way that also ends at some values.</summary>
+    public IEnumerable<(IOperation Value, IOperation User)> From(IOperation source, Func<IOperation, bool> ends)
     {
         // Within a method that got the value as an argument, results go to that one call, which counts in any case.
         var (seen, open) = (new HashSet<(IOperation, bool)>(), new Stack<(IOperation Value, bool IsPassed)>([(source, false)]));
@@ -49,7 +52,7 @@ internal sealed class ValueFlow(CallGraph graph, IEnumerable<IOperation> code, I
         {
             var (value, isPassed) = open.Pop();
             var user = value.User();
-            if (!seen.Add((value, isPassed)) || user is null || Telemetry.Is(user)) continue;
+            if (!seen.Add((value, isPassed)) || user is null || Telemetry.Is(user) || ends(value)) continue;
             yield return (value, user);
             if (IsExpression(user)) open.Push((user, isPassed));
             foreach (var holder in HoldersOf(graph, value, user, isPassed))

@@ -8,6 +8,8 @@ internal static class ActorSymbols
 {
     public const string Namespace = "Raft.ReplicatedActors.Typed";
 
+    public const string Workflows = "Raft.ReplicatedActors.Workflows";
+
     public static bool IsNamed(this ISymbol? symbol, string space, string name) =>
         symbol?.Name == name && symbol.ContainingNamespace?.ToDisplayString() == space;
 
@@ -21,7 +23,18 @@ internal static class ActorSymbols
         type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors", "ReplicatedActor"));
 
     public static bool IsWorkflowClass(this INamedTypeSymbol type) =>
-        type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors.Workflows", "Workflow"));
+        type.BaseType.AndBases().Any(one => one.IsNamed(Workflows, "Workflow"));
+
+    /// <summary>Whether it is a member that every workflow inherits.</summary>
+    public static bool IsOfWorkflow(this ISymbol? member) => member?.ContainingType.IsNamed(Workflows, "Workflow") == true;
+
+    /// <summary>Whether it starts, signals or cancels a workflow. A handler does that with its commit.</summary>
+    public static bool TellsWorkflow(this IMethodSymbol method) =>
+        method.Name is "StartAsync" or "SignalAsync" or "CancelAsync" && IsOfReference(method);
+
+    /// <summary>Whether it waits for the end of a workflow.</summary>
+    public static bool AwaitsWorkflow(this IMethodSymbol method) =>
+        method.Name is "RunAsync" or "GetResultAsync" && IsOfReference(method);
 
     /// <summary>Whether it is a member that every actor inherits.</summary>
     public static bool IsOfActor(this ISymbol member, string name) =>
@@ -112,6 +125,9 @@ internal static class ActorSymbols
 
     public static bool Overrides(this IMethodSymbol method, IMethodSymbol other) =>
         method.OverriddenMethod is { } overridden && (overridden.Is(other) || overridden.Overrides(other));
+
+    private static bool IsOfReference(IMethodSymbol method) =>
+        method.ContainingType.IsNamed(Workflows, "IWorkflow") || method.ContainingType.IsNamed(Workflows, "WorkflowReferences");
 
     private static bool HasOwn(this ISymbol symbol, string attribute) =>
         symbol.GetAttributes().Any(one => one.AttributeClass.IsNamed(Namespace, attribute));

@@ -75,7 +75,7 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
     /// <summary>Unknown code that gets the state, such as a mapper, may do anything.</summary>
     private static bool Creates(IOperation step) => step.IsChanged() || CallGraph.UsedBy(step) switch
     {
-        IMethodSymbol method => Setters.IsOfContext(method) && method.Name != "Get"
+        IMethodSymbol method => Setters.IsOfContext(method) && method.Name != "Get" || method.TellsWorkflow()
             || (method.ContainingType.IsActorInterface() && !method.IsReadOnly()),
         { } member when member.IsOfActor("State") => step.IsAssigned() || step.Parent is IConversionOperation
             || (step.User() is IInvocationOperation call && !call.TargetMethod.IsInSource()),

@@ -72,7 +72,7 @@ internal static class RerunCheck
 
     private static bool WaitsOutside(IAwaitOperation wait) => wait.Operation is not IInvocationOperation call
         || !(call.IsOnThis() || call.TargetMethod.ContainingType.IsActorInterface()
-            || call.TargetMethod.ContainingNamespace.ToDisplayString() == Actors);
+            || call.TargetMethod.ContainingNamespace.ToDisplayString() is Actors or ActorSymbols.Workflows);
 
     /// <summary>Returns a value, and the uses of the variables that a call such as <c>Shuffle</c> changes by it.</summary>
     private static IEnumerable<IOperation> WithFilled(ValueFlow flow, IOperation source) =>

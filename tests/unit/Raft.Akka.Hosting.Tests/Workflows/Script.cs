@@ -45,7 +45,9 @@ public sealed class Script(Stage stage) : Workflow<int, string>
 
     public Task<string> Again(int input) => ContinueWith(input);
 
+#pragma warning disable RAFT031 // The injected function is the method itself.
     protected override Task<string> Run(int input) => stage.Play.Body(this, input);
+#pragma warning restore RAFT031
 }
 
 public sealed record Note(string Text);
