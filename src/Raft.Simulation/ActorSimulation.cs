@@ -1,5 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Workflows;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Handlers;
 using Raft.Simulation.Scenarios;
@@ -13,6 +16,8 @@ public sealed class ActorSimulation
 {
     private readonly ActorCatalogs _catalogs;
     private readonly Func<ActorProgram, ActorWorkload> _workload;
+    private readonly Dictionary<(Type Workflow, string Step), Func<string, string, object?>> _fakes = [];
+    private Func<WorkflowSettings, WorkflowSettings> _workflows = settings => settings;
     private Func<Random, ActorCall>? _next;
     private Func<ActorStates, string?> _always = _ => null;
     private Func<ActorStates, string?> _atTheEnd = _ => null;
@@ -41,12 +46,35 @@ public sealed class ActorSimulation
 
     /// <summary>
     /// Adds services for the constructors of actors, usually fakes. Each simulated process has its own, and starts with a
-    /// <see cref="TimeProvider"/> in virtual time, an <see cref="ReplicatedActors.IActorClient"/> and silent loggers.
+    /// <see cref="TimeProvider"/> in virtual time, an <see cref="IActorClient"/> and silent loggers.
     /// </summary>
     /// <param name="add">Adds them. It is called for each start of a process, from several threads.</param>
     public ActorSimulation Services(Action<IServiceCollection> add)
     {
         _services += add;
+        return this;
+    }
+
+    /// <summary>
+    /// Runs a function in place of each attempt of a workflow's step. <see cref="Test"/> and <see cref="Run"/> fail if no
+    /// step has used it. A later fake of the same step replaces it.
+    /// </summary>
+    /// <example><code>.FakeStep&lt;Checkout&gt;("charge", (id, key) =&gt; $"charge of {id}")</code></example>
+    /// <typeparam name="TWorkflow">The class, whose constructor still gets its services.</typeparam>
+    /// <param name="name">The name of the step.</param>
+    /// <param name="fake">
+    /// Gets the workflow's id and the step's key, and returns a result of the step's type; null if it has none. It throws
+    /// <see cref="ActorRefusedException"/> for a refusal, and anything else for a failure, which is retried.
+    /// </param>
+    /// <exception cref="ArgumentException">The class was not added.</exception>
+    public ActorSimulation FakeStep<TWorkflow>(string name, Func<string, string, object?> fake)
+        where TWorkflow : Workflow
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentNullException.ThrowIfNull(fake);
+        if (_catalogs.For(groups: 1).Kinds.All(kind => kind.Actor != typeof(TWorkflow)))
+            throw new ArgumentException($"Add {typeof(TWorkflow).Name} in Simulate.Actors before you fake its steps.");
+        _fakes[(typeof(TWorkflow), name)] = fake;
         return this;
     }
 
@@ -93,8 +121,8 @@ public sealed class ActorSimulation
 
     /// <summary>
     /// Runs a test on a simulated node, in virtual time and on the calling thread. Messages and states are serialized and stored
-    /// as in a service, and a handler that has awaited a command runs a second time, as after a failover. It throws what the test
-    /// throws.
+    /// as in a service, a handler that has awaited a command runs a second time, as after a failover, and a workflow is replayed
+    /// from its history for each of its commands. It throws what the test throws.
     /// </summary>
     /// <example>
     /// <code>
@@ -109,31 +137,74 @@ public sealed class ActorSimulation
     /// </example>
     /// <param name="test">The test.</param>
     /// <exception cref="ScenarioException">
-    /// It has failed only under failovers, or after an exception of a handler; a second run differs; or a check of the
-    /// simulation has failed.
+    /// It has failed only under failovers, or after an exception of a handler; a second run differs; a fake was not
+    /// used; or a check of the simulation has failed.
     /// </exception>
     public void Test(Func<ActorTest, Task> test)
     {
         ArgumentNullException.ThrowIfNull(test);
-        var program = new ActorProgram(_catalogs, _services, Next: null!, _always, _atTheEnd);
+        var fakes = new StepFakes(_fakes);
+        var program = ProgramOf(next: null!, fakes, settings => settings with { Evicts = true });
         TestOnce(program, test, seed: null, groups: 1);
         for (var seed = _failovers?.First ?? 1; seed <= _failovers?.Last; seed++)
             TestOnce(program, test, seed, _options.Groups);
+        if (fakes.Unused.ToArray() is [_, ..] unused) throw new ScenarioException(string.Join(" ", unused));
+    }
+
+    /// <summary>
+    /// Replays exported workflows against this build, which runs no step and calls no actor. Add all actors that they call, and
+    /// the <see cref="Services"/> of their constructors.
+    /// </summary>
+    /// <example><code>Assert.Empty(simulation.Replay("checkouts.jsonl"));</code></example>
+    /// <param name="files">Files from <c>raft export</c>, or with the lines of <c>ActorInspector.States.ExportAsync</c>.</param>
+    /// <returns>The workflows that this build can't continue; none if all is well.</returns>
+    /// <exception cref="ArgumentException">No file is given.</exception>
+    /// <exception cref="IOException">A file can't be read.</exception>
+    /// <exception cref="FormatException">A file is empty, or has a line that is not an exported workflow.</exception>
+    public IReadOnlyList<ReplayProblem> Replay(params IEnumerable<string> files)
+    {
+        string[] all = [.. files];
+        if (all.Length == 0) throw new ArgumentException("Name at least one file from raft export.", nameof(files));
+
+        // This run never begins: it only has the services, with a clock and a client.
+        using var run = new TestRun(ProgramOf(next: null!, new StepFakes(_fakes), settings => settings), seed: null, groups: 1);
+        var replay = new DryReplay(
+            _catalogs.For(groups: 1), run.Services, _catalogs.Options.HandlerTimeout, _workflows(new()).MaxSteps);
+        return [.. all.SelectMany(replay.ProblemsIn)];
     }
 
     /// <summary>Runs the seeds, on all cores.</summary>
     /// <param name="seeds">The seeds.</param>
-    /// <returns>A sentence for each seed that failed; none if all is well.</returns>
+    /// <returns>A sentence for each seed that failed, and for each fake that no seed has used; none if all is well.</returns>
     /// <exception cref="InvalidOperationException"><see cref="Calls"/> was not called.</exception>
-    public IReadOnlyList<string> Run(SeedRange seeds) =>
-        [.. new Simulator(ToOptions()).Run(seeds).Failures.Select(run => $"Seed {run.Seed}: {run.Violation}")];
+    public IReadOnlyList<string> Run(SeedRange seeds)
+    {
+        var fakes = new StepFakes(_fakes);
+        var failures = new Simulator(OptionsOf(fakes)).Run(seeds).Failures;
+        return [.. failures.Select(run => $"Seed {run.Seed}: {run.Violation}"), .. fakes.Unused];
+    }
 
     /// <summary>The options for a <see cref="Simulator"/>, which gives more than a sentence for each failure.</summary>
     /// <exception cref="InvalidOperationException"><see cref="Calls"/> was not called.</exception>
-    public SimulationOptions ToOptions()
+    public SimulationOptions ToOptions() => OptionsOf(new StepFakes(_fakes));
+
+    /// <summary>Changes how workflows run, after the defaults of <see cref="Test"/>.</summary>
+    internal ActorSimulation WithWorkflows(Func<WorkflowSettings, WorkflowSettings> change)
+    {
+        _workflows = change;
+        return this;
+    }
+
+    private ActorProgram ProgramOf(Func<Random, ActorCall> next, StepFakes fakes, Func<WorkflowSettings, WorkflowSettings> own) =>
+        new(_catalogs, _services, next, _always, _atTheEnd)
+        {
+            Workflows = settings => _workflows(own(settings with { Fakes = fakes.Find })),
+        };
+
+    private SimulationOptions OptionsOf(StepFakes fakes)
     {
         var next = _next ?? throw new InvalidOperationException("Specify what the clients send: Calls(…).");
-        var program = new ActorProgram(_catalogs, _services, next, _always, _atTheEnd);
+        var program = ProgramOf(next, fakes, settings => settings);
         return _options with { Workload = () => _workload(program) };
     }
 
@@ -152,7 +223,13 @@ public sealed class ActorSimulation
         catch (Exception e) when (seed is not null || run.Failures.Count > 0 || e is ViolationException)
         {
             var where = seed is null ? "" : $"With the failovers of seed {seed}: ";
-            var handler = run.Failures is [var first, ..] ? $"{Environment.NewLine}A handler has failed before: {first}" : "";
+            var handler = run.Failures switch
+            {
+                [ActorFailedException { StackTrace: null } pause, ..] =>
+                    e.Message.Contains(pause.Message, StringComparison.Ordinal) ? "" : $"{Environment.NewLine}{pause.Message}",
+                [var first, ..] => $"{Environment.NewLine}A handler has failed before: {first}",
+                _ => "",
+            };
             throw new ScenarioException($"{where}{(e as ViolationException)?.Violation.ToString() ?? e.Message}{handler}", e);
         }
         finally

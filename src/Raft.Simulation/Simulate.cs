@@ -1,5 +1,5 @@
 using Raft.ReplicatedActors.Hosting;
-using Raft.Simulation.Handlers;
+using Raft.Simulation.Testing;
 
 namespace Raft.Simulation;
 
@@ -25,6 +25,6 @@ public static class Simulate
     {
         var options = new ReplicatedActorsOptions();
         configure(options);
-        return new ActorSimulation(options, program => new ActorWorkload(program));
+        return new ActorSimulation(options, program => new ProgramWorkload(program));
     }
 }

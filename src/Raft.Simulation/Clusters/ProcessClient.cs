@@ -8,6 +8,8 @@ namespace Raft.Simulation.Clusters;
 internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task> when)
     : IRaftClient, IMetadataClient, IReplicaClient
 {
+    public Action<ClientRequest>? OnSubmitted { get; init; }
+
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
         ProposeAsync(new ClientRequest(RequestKind.Command, command), cancellationToken);
@@ -45,6 +47,7 @@ internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task
 
     private async Task<ClientReply> SubmitAsync(ClientRequest request, CancellationToken cancellationToken)
     {
+        OnSubmitted?.Invoke(request);
         actor().Tell(request, ActorRefs.NoSender);
         await when(() => request.IsDone || cancellationToken.IsCancellationRequested).ConfigureAwait(false);
         if (!request.IsDone) throw new OperationCanceledException(cancellationToken);

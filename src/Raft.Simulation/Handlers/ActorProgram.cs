@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Activations.Workflows;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.Simulation.Workloads;
@@ -17,7 +18,11 @@ internal sealed record ActorProgram(
     Action<IServiceCollection> Services,
     Func<Random, ActorCall> Next,
     Func<ActorStates, string?> Always,
-    Func<ActorStates, string?> AtTheEnd);
+    Func<ActorStates, string?> AtTheEnd)
+{
+    /// <summary>Changes how each process runs workflows.</summary>
+    public Func<WorkflowSettings, WorkflowSettings> Workflows { get; init; } = static settings => settings;
+}
 
 /// <summary>The actors of a program for each number of groups, because a run may have another one than the options.</summary>
 internal sealed class ActorCatalogs

@@ -102,7 +102,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public virtual ClientSettings SettingsOf(int client) => Group.Settings.Client;
 
     /// <inheritdoc/>
-    public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random));
+    public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random).For(Catalog));
 
     /// <inheritdoc/>
     public virtual void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)

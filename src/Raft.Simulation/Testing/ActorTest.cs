@@ -16,7 +16,10 @@ public sealed class ActorTest
     /// <summary>The virtual date. It begins on 1 January 2026, and each call takes a few milliseconds.</summary>
     public DateTimeOffset UtcNow => _run.UtcNow;
 
-    /// <summary>The exceptions of the handlers so far, without refusals. A caller sees only that its call has failed.</summary>
+    /// <summary>
+    /// The exceptions of the handlers so far, without refusals, and an <see cref="ActorFailedException"/> with the reason for
+    /// each pause of a workflow. A caller sees only that its call has failed.
+    /// </summary>
     public IReadOnlyList<Exception> Failures => _run.Failures;
 
     /// <summary>Lists, resends and discards the messages and reminders that have failed or were refused.</summary>
@@ -46,6 +49,9 @@ public sealed class ActorTest
         return _run.LoseCallerAsync(call);
     }
 
-    /// <summary>Waits until all messages between actors, events for subscribers and effects have been delivered.</summary>
+    /// <summary>
+    /// Waits until all messages between actors, events for subscribers and effects have been delivered, and until each
+    /// workflow has ended, has paused, or waits for a signal or for virtual time.
+    /// </summary>
     public Task SettleAsync() => _run.AdvanceAsync(TimeSpan.Zero);
 }

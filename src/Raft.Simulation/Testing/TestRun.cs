@@ -7,6 +7,7 @@ using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
@@ -30,12 +31,18 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
     /// <summary>With failovers some deliveries hang, and must be repeated within the time that a run has to recover.</summary>
     private const string Patient = "raft { client.request-timeout = 10m, effect-timeout = 10s }";
 
+    private const int MaxNamedPauses = 5;
+
     /// <summary>The virtual time for which the test may wait for one thing.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(3);
 
     /// <summary>Long enough for what is due to begin, with the slowest disk and handler of a simulation.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Longer than all pauses after interrupted attempts.</summary>
+    private static readonly TimeSpan MaxWork = TimeSpan.FromMinutes(5);
+
+    private readonly List<Exception> _failures = [];
     private readonly List<(Func<bool> IsMet, TaskCompletionSource Met)> _waits = [];
 
     /// <summary>Those waits that are for the answers to requests.</summary>
@@ -44,6 +51,9 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
     private readonly SimulatedWorld _world;
     private readonly Failovers? _failovers;
     private readonly CallMeter _meter;
+    private readonly ActorCatalog _catalog;
+
+    /// <summary>When the wait of the test begins to count: at its last request, or at the end of its last pause.</summary>
     private TimeSpan _deadline;
 
     /// <param name="program">The actors.</param>
@@ -56,7 +66,7 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         _world = new SimulatedWorld(seed ?? 1, new WorldOptions(
             [.. Enumerable.Range(1, count).Select(group => SimulatedSettings.Of(nodes, $"{hocon}\nraft.group = g{group}"))],
             Clients: 1,
-            () => new TestWorkload(program, Failures, _differences),
+            () => new TestWorkload(program, _failures, _differences),
             ThinkTime: TimeSpan.FromMilliseconds(1),
             int.MaxValue,
             new Latency(TimeSpan.FromMicroseconds(100), TimeSpan.FromMicroseconds(400)),
@@ -71,9 +81,9 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             this,
             _world.Groups[0].Settings,
             group => _world.Groups[group].Settings.Group.Value,
-            group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAnsweredAsync),
+            group => new ProcessClient(() => ActorFor(_world.Groups[group]), WhenAnsweredAsync) { OnSubmitted = OnSubmitted },
             new SlotRoutes());
-        (Client, _meter) = (access.Client, access.Meter);
+        (Client, _meter, _catalog) = (access.Client, access.Meter, access.Client.Catalog);
         Messages = new FailedMessages(access.Client.Catalog, access.Router);
     }
 
@@ -81,7 +91,14 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
 
     public FailedMessages Messages { get; }
 
-    public List<Exception> Failures { get; } = [];
+    public IReadOnlyList<Exception> Failures
+    {
+        get
+        {
+            Workload.NotePauses();
+            return _failures;
+        }
+    }
 
     public DateTimeOffset UtcNow => _world.System.Scheduler.Now;
 
@@ -124,9 +141,7 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
     public async Task AdvanceAsync(TimeSpan time)
     {
         await PauseAsync(time).ConfigureAwait(false);
-        await WhenAsync(() => _world.Groups.All(HasLeader)).ConfigureAwait(false);
-        await PauseAsync(Moment).ConfigureAwait(false);
-        await WhenAsync(() => IsSettled).ConfigureAwait(false);
+        await SettleAsync().ConfigureAwait(false);
         if (!Workload.IsProjected) await WhenAsync(() => Workload.IsProjected).ConfigureAwait(false);
     }
 
@@ -171,6 +186,30 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         node.View.State is { IsRunning: true, Role: RaftRole.Leader } state
             && state.LastApplied == state.LastIndex);
 
+    /// <summary>
+    /// A step that has not ended after a moment under the same leader waits for virtual time, which only the test lets pass.
+    /// </summary>
+    private async Task SettleAsync()
+    {
+        var patience = _failovers is null ? Moment : 10 * Moment;
+        var (end, known, since) = (Now + MaxWork, ("", 0L), Now);
+        while (true)
+        {
+            await WhenAsync(() => _world.Groups.All(HasLeader)).ConfigureAwait(false);
+            await PauseAsync(Moment).ConfigureAwait(false);
+            await WhenAsync(() => IsSettled).ConfigureAwait(false);
+            var running = Workload.Workflows.Running;
+            var terms = _world.Groups.Sum(group => group.Nodes.Max(node => node.View.State.Term.Value));
+            if ((running, terms) != known) (known, since) = ((running, terms), Now);
+            var isAsleep = Now - since >= patience && _world.Groups.All(HasLeader);
+            if ((running.Length == 0 || isAsleep) && Workload.Workflows.FindImminent(UtcNow) is null) return;
+            if (Now > end)
+                throw new ScenarioException(
+                    $"Workflows have worked for {MaxWork.TotalMinutes} virtual minutes without coming to a wait: a loop needs a "
+                    + "Delay or a Receive.");
+        }
+    }
+
     private void RequireNoDifference()
     {
         if (_differences is [var first, ..])
@@ -182,6 +221,13 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         var answered = WhenAsync(isMet);
         _requests.Add(answered);
         return answered;
+    }
+
+    /// <summary>The wait for a workflow's result asks again every few seconds, which must not prolong its limit.</summary>
+    private void OnSubmitted(ClientRequest request)
+    {
+        var poll = request.Kind == RequestKind.Query ? ActorQuery.Parser.ParseFrom(request.Payload.Span).Poll : null;
+        if (_deadline < Now && (poll is null || _catalog.Find(poll.Kind)?.IsWorkflow != true)) _deadline = Now;
     }
 
     private IActorRef ActorFor(SimulatedGroup group)
@@ -204,6 +250,15 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         return _waits[^1].Met.Task;
     }
 
+    private ScenarioException InVain()
+    {
+        var waited = $"The test has waited {MaxWait.TotalHours} virtual hours";
+        return new ScenarioException(Workload.Workflows.Paused.Take(MaxNamedPauses).ToArray() is [_, ..] paused
+            ? $"{waited}, and {string.Join(" ", paused.Select(one => StoredWorkflows.Describe(one.Key, one.Why)))}"
+            : $"{waited}: for an event that is not published, for messages, effects or projected changes that are never "
+                + "delivered, or for a workflow that needs a signal or AdvanceAsync.");
+    }
+
     private void ResumeNext()
     {
         if (_waits.Count == 0)
@@ -211,11 +266,9 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
                 "The test awaits something that the simulation does not control. Await only calls of actors, SettleAsync, and "
                 + "AdvanceAsync instead of Task.Delay.");
         var next = -1;
-        var limit = (_deadline > Now ? _deadline : Now) + MaxWait;
+        var limit = _deadline + MaxWait;
         if (!_world.RunUntil(limit, () => (next = _waits.FindIndex(static wait => wait.IsMet())) >= 0))
-            throw new ScenarioException(
-                $"The test has waited {MaxWait.TotalHours} virtual hours: for an event that is not published, or for messages, "
-                + "effects or projected changes that are never delivered.");
+            throw InVain();
         var met = _waits[next].Met;
         _waits.RemoveAt(next);
         _requests.Remove(met.Task);

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
@@ -12,12 +13,13 @@ namespace Raft.Simulation.Testing;
 
 /// <summary>The actors of a test. Its handlers may fail, and its effects and projections reach their receivers.</summary>
 /// <param name="program">The actors.</param>
-/// <param name="failures">Gets the exceptions of the handlers.</param>
+/// <param name="failures">Gets the exceptions of the handlers, and the pauses of workflows.</param>
 /// <param name="differences">Gets why the second run of a handler differs from its first.</param>
 internal sealed class TestWorkload(ActorProgram program, List<Exception> failures, List<string> differences)
-    : ActorWorkload(program)
+    : ProgramWorkload(program)
 {
     private readonly ReplicatedActorsOptions _options = program.Catalogs.Options;
+    private readonly HashSet<(string Key, string Why)> _pauses = [];
 
     /// <summary>The number of a group with a handler that it must finish; -1 if there is none.</summary>
     public int GroupWithOpenHandler => Array.FindIndex(FinalMachines, machine => machine.Store.Records.OpenCount > 0);
@@ -36,7 +38,6 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
         OnRehearsalFailed = differences.Add,
         HeldDeliveries = ActorHost.DefaultHeldDeliveries,
         Heap = HeapBudget.Ample,
-        Workflows = base.ActorsOf(process).Workflows with { Evicts = true },
 
         // Their polls would be nearly all the work of a simulated day.
         Projections = Group.Nodes.Count > 1
@@ -47,6 +48,23 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
     /// <summary>The test makes the calls. The end of a run needs requests too, and this one changes nothing.</summary>
     public override Request NextRequest(int client, Random random) =>
         new(RequestType.Query, new ActorQuery { Overview = new Empty() }.ToByteArray(), "overview");
+
+    /// <summary>A leader may die before it has told of a pause, so this looks for them in the states.</summary>
+    public void NotePauses()
+    {
+        foreach (var (key, why) in Workflows.Paused) OnPaused(key, why);
+    }
+
+    /// <summary>The test has seen what it wanted of its workflows.</summary>
+    public override void OnFaultsEnded()
+    {
+    }
+
+    protected override void OnPaused(string key, string why)
+    {
+        if (((TestWorkload)Group.World.Groups[0].Workload)._pauses.Add((key, ErrorTexts.Shortened(why))))
+            failures.Add(new ActorFailedException(StoredWorkflows.Describe(key, why)));
+    }
 
     protected override bool IsExplained(Exception failure)
     {

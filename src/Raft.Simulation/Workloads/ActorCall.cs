@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Requests;
 using Raft.ReplicatedActors.Typed;
+using Raft.ReplicatedActors.Workflows;
 
 namespace Raft.Simulation.Workloads;
 
@@ -41,6 +43,20 @@ public sealed class ActorCall
     /// <param name="query">The query.</param>
     public static ActorCall To<TActor, TAnswer>(string name, IQuery<TAnswer> query)
         where TActor : ReplicatedActor => new(typeof(TActor), name, query);
+
+    /// <summary>The start, a signal or the cancellation of a workflow.</summary>
+    /// <typeparam name="TWorkflow">Its class.</typeparam>
+    /// <param name="id">Its id.</param>
+    /// <param name="call">Calls one method, as in <c>checkout =&gt; checkout.StartAsync(order)</c>.</param>
+    /// <exception cref="ArgumentException">It does anything else, or the id is empty or too long.</exception>
+    public static ActorCall ToWorkflow<TWorkflow>(string id, Action<IWorkflow<TWorkflow>> call)
+        where TWorkflow : Workflow => ActorName.ProblemOf(id) is { } problem
+        ? throw ActorName.Invalid(problem, nameof(id))
+        : new(typeof(TWorkflow), id, NotedWorkflow<TWorkflow>.MessageOf(id, call));
+
+    /// <summary>Returns the call as a program sends it. A message to a workflow contains values in that program's JSON.</summary>
+    internal ActorCall For(ActorCatalog catalog) =>
+        Message is Func<ActorCatalog, ICommand> write ? new(Actor, Name, write(catalog)) { Request = Request } : this;
 
     /// <summary>Returns the same call with one value in its request context.</summary>
     internal ActorCall With(string key, string value) => new(Actor, Name, Message)

@@ -4,6 +4,8 @@ using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage.Rows;
+using Raft.ReplicatedActors.Workflows;
+using Raft.ReplicatedActors.Workflows.Runs;
 
 namespace Raft.Simulation.Workloads;
 
@@ -19,9 +21,17 @@ public sealed class ActorStates
     /// <typeparam name="TActor">The class of the actors.</typeparam>
     /// <typeparam name="TState">The type of their states.</typeparam>
     public IReadOnlyDictionary<string, TState> Of<TActor, TState>()
-        where TActor : ReplicatedActor<TState>
+        where TActor : ReplicatedActor<TState> => Of<TState>(typeof(TActor));
+
+    /// <summary>The status of each workflow of a class, by its id.</summary>
+    /// <typeparam name="TWorkflow">The class.</typeparam>
+    public IReadOnlyDictionary<string, WorkflowInfo> OfWorkflow<TWorkflow>()
+        where TWorkflow : Workflow =>
+            Of<WorkflowState>(typeof(TWorkflow)).ToDictionary(one => one.Key, one => one.Value.ToInfo());
+
+    private Dictionary<string, TState> Of<TState>(Type type)
     {
-        var kind = _catalog.KindOf(typeof(TActor)).Name;
+        var kind = _catalog.KindOf(type).Name;
         return _machines
             .SelectMany(machine => machine.Actors, (machine, actor) =>
                 (Key: ActorKey.Parse(actor.Key), State: RowPreview.Whole(actor.Record, machine.Store.Rows)))

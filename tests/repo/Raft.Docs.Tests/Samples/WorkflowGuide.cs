@@ -78,6 +78,29 @@ public sealed class WorkflowGuideTests
                 Assert.Equal("5000", receipt.Charge);
             });
 
+    [Fact]
+    public void A_declined_checkout_is_undone()
+    {
+        Simulate.Actors(actors => actors.AddWorkflow<Checkout>().Add<Stock>().Add<Shipment>())
+            .Services(services => services.AddSingleton<IPayments, Payments>())
+            .FakeStep<Checkout>("charge", (id, key) => throw new ActorRefusedException("The card was declined."))
+            .Test(async test =>
+            {
+                var checkout = test.Actors.GetWorkflow<Checkout>("1042");
+                await checkout.StartAsync(new Order("flute", 1, 500));
+                await test.SettleAsync();
+                Assert.Equal(WorkflowStatus.Undone, (await checkout.GetStatusAsync())!.Status);
+            });
+    }
+
+    internal static void RequireThatNonePauses(string[] files)
+    {
+        var problems = Simulate.Actors(actors => actors.AddWorkflow<Checkout>().Add<Stock>().Add<Shipment>())
+            .Services(services => services.AddSingleton<IPayments, Payments>())
+            .Replay(files);
+        Assert.DoesNotContain(problems, problem => !problem.IsPausedAlready);
+    }
+
     private sealed class Payments : IPayments
     {
         public Task<string> ChargeAsync(decimal amount, string key, CancellationToken token) => Task.FromResult($"{amount}");
