@@ -47,14 +47,19 @@ internal static class InterfaceCheck
         return !actor.IsVisible() ? "must be public or internal, so that its proxy can implement it"
             : actor.ContainingType.AndOuter().Any(outer => outer.Arity > 0) ? "can't be declared in a generic type; move it out"
             : keys.Length > 1 ? "has two types of keys; derive it from one IActor<TKey>"
-            : keys.Length == 1 && !IsKey(keys[0]) ? $"can't have a key of the type {keys[0]}; use string, Guid or long"
+            : keys.Length == 1 && !IsKey(keys[0])
+                ? $"can't have a key of the type {keys[0]}; use string, Guid, long, (Guid, string) or (long, string)"
             : foreign is not null ? $"inherits members of {foreign.Name}; derive that interface from IActor too, or remove it"
             : actor.GivenName() is { } name && !SyntaxFacts.IsValidIdentifier(name) ? "needs an identifier as its [StoredName]"
             : null;
     }
 
     private static bool IsKey(ITypeSymbol type) =>
-        type.SpecialType is SpecialType.System_String or SpecialType.System_Int64 || type.IsNamed("System", "Guid");
+        type is INamedTypeSymbol { IsTupleType: true, TypeArguments.Length: 2 } pair
+            ? IsId(pair.TypeArguments[0]) && pair.TypeArguments[1].SpecialType == SpecialType.System_String
+            : type.SpecialType == SpecialType.System_String || IsId(type);
+
+    private static bool IsId(ITypeSymbol type) => type.SpecialType == SpecialType.System_Int64 || type.IsNamed("System", "Guid");
 
     private static string? ProblemOf(IMethodSymbol method) =>
         !method.ReturnType.IsTask() ? $"must return a task, because the actor may be in another process; {Remedy(method)}"

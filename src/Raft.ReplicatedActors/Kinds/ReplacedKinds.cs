@@ -74,7 +74,7 @@ internal sealed class ReplacedKinds(ActorCatalog catalog)
             + $"names are spelled as that type writes them, give {kind.Name} [StoredName(\"{kind.Name}\")].")
         .FirstOrDefault();
 
-    private static string KeyOf(Type actor) => ActorInterface.Of(actor).KeyType?.Name ?? nameof(String);
+    private static string KeyOf(Type actor) => StoredName.Of(ActorInterface.Of(actor).KeyType ?? typeof(string)).Local;
 
     private Shape Describe()
     {

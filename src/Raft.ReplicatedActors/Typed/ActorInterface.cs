@@ -92,11 +92,21 @@ internal sealed class ActorInterface
     {
         if (ActorName.ProblemOf(key) is { } problem) throw ActorName.Invalid(problem, nameof(key));
         if (KeyType is null || KeyType == typeof(string)) return key;
-        if (KeyType == typeof(Guid) && Guid.TryParse(key, out var id)) return id.ToString();
-        return KeyType == typeof(long) && long.TryParse(key, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
-            ? number.ToString(CultureInfo.InvariantCulture)
-            : throw ActorName.Invalid(
-                $"The key of {Type.Name} is {(KeyType == typeof(Guid) ? "a Guid" : "an integer")}, and '{key}' is not.",
+        var isCompound = KeyType.IsGenericType;
+        var isGuid = KeyType == typeof(Guid) || KeyType == typeof((Guid, string));
+        var end = isCompound ? key.IndexOf(CompoundKeys.Separator, StringComparison.Ordinal) : key.Length;
+        if (end < 0 || Spell(key.AsSpan(0, end), isGuid) is not { } first)
+            throw ActorName.Invalid(
+                $"The key of {Type.Name} is {(isGuid ? "a Guid" : "an integer")}{(isCompound ? ", a slash and a text" : "")}, "
+                + $"and '{key}' is not.",
                 nameof(key));
+        var name = first + key[end..];
+        return ActorName.ProblemOf(name) is { } grown ? throw ActorName.Invalid(grown, nameof(key)) : name;
     }
+
+    private static string? Spell(ReadOnlySpan<char> key, bool isGuid) =>
+        isGuid ? Guid.TryParse(key, out var id) ? id.ToString() : null
+        : long.TryParse(key, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : null;
 }

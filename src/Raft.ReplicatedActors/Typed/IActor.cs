@@ -24,8 +24,13 @@ namespace Raft.ReplicatedActors.Typed;
 /// </example>
 public interface IActor;
 
-/// <summary>The base of an actor's interface whose key is a <see cref="Guid"/>, a <c>long</c> or a string.</summary>
-/// <typeparam name="TKey">The type of the key. As the actor's name, it is written in its usual form.</typeparam>
+/// <summary>
+/// The base of an actor's interface whose key is a <see cref="Guid"/>, a <c>long</c> or a string; or a compound key,
+/// <c>(Guid, string)</c> or <c>(long, string)</c>.
+/// </summary>
+/// <typeparam name="TKey">
+/// The type of the key. As the actor's name, it is written in its usual form, and a compound key with a slash between its parts.
+/// </typeparam>
 public interface IActor<TKey> : IActor;
 
 /// <summary>An actor that can subscribe to the events of others, with <see cref="ActorCalls.SubscribeAsync"/>.</summary>

@@ -58,6 +58,17 @@ public abstract class Workflow
     protected TActor Get<TActor>(long key)
         where TActor : IActor<long> => Get<TActor>(key.ToString(CultureInfo.InvariantCulture));
 
+    /// <summary>Returns an actor with a compound key, whose calls behave as for <see cref="Get{TActor}(string)"/>.</summary>
+    /// <typeparam name="TActor">The interface of the actor.</typeparam>
+    /// <param name="id">The first part of its key.</param>
+    /// <param name="text">The second part.</param>
+    protected TActor Get<TActor>(Guid id, string text)
+        where TActor : IActor<(Guid, string)> => Get<TActor>(CompoundKeys.NameOf(id, text));
+
+    /// <inheritdoc cref="Get{TActor}(Guid, string)"/>
+    protected TActor Get<TActor>(long id, string text)
+        where TActor : IActor<(long, string)> => Get<TActor>(CompoundKeys.NameOf(id, text));
+
     /// <summary>Returns another workflow. <c>RunAsync</c> runs it as a child, which is cancelled with this one.</summary>
     /// <typeparam name="TWorkflow">Its class.</typeparam>
     /// <param name="id">Its id.</param>

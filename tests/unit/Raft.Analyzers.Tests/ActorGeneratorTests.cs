@@ -51,7 +51,8 @@ public sealed class ActorGeneratorTests
     [InlineData(
         "interface I : IActor { Task Add(int by, int By); }", "RAFT014: I.Add has two parameters that the log would know as By")]
     [InlineData("interface I : IActor { [StoredName(\"a b\")] Task Add(); }", "RAFT014: I.Add needs an identifier")]
-    [InlineData("interface I : IActor<int> { }", "RAFT012: I can't have a key of the type int; use string, Guid or long")]
+    [InlineData("interface I : IActor<int> { }", "RAFT012: I can't have a key of the type int; use string, Guid, long, "
+        + "(Guid, string) or (long, string)")]
     [InlineData("interface I : IActor, IDisposable { }", "RAFT012: I inherits members of IDisposable")]
     [InlineData("class Outer { private interface I : IActor { } }", "RAFT012: I must be public or internal")]
     [InlineData(
