@@ -100,6 +100,7 @@ internal sealed class Leadership
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
+            case ReadRoundSlow: Reads.Sender.OnSlow(); return true;
             case TimeRecordDue: Effects.OnTimeRecordDue(); return true;
             case TakeEffects take: Effects.OnTakeEffects(take); return true;
             case GetStatus: _node.Sender.Tell(_handlers.Inspector.LeaderStatus(State)); return true;
@@ -152,6 +153,7 @@ internal sealed class Leadership
     public void End(Leaving leaving)
     {
         Replicator.StopHeartbeatTimer();
+        Reads.Sender.End();
         _node.Telemetry.Limits.Remove(this);
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);

@@ -60,7 +60,7 @@ internal sealed class FollowerReader(
         SendReadIndexRequest();
     }
 
-    /// <summary>Sends the ReadIndex request, and repeats it after a heartbeat interval in case it was lost.</summary>
+    /// <summary>Sends the newest ReadIndex request, and repeats it after a heartbeat interval in case it was lost.</summary>
     private void SendReadIndexRequest()
     {
         if (state.Leader is not { } leader || _reads.ReadId is not { } readId) return;
@@ -70,10 +70,11 @@ internal sealed class FollowerReader(
 
     private void OnReadIndex(ReadIndexGranted granted)
     {
-        if (granted.ReadId != _reads.ReadId) return;
-        node.Timers.Cancel(ReadIndexOverdue.Instance);
-        if (granted.Index > state.CommitIndex || machine.HasBacklog) Refuse(_reads.DrainThoseWithAlternative());
-        _reads.OnReadIndex(granted.Index);
+        var requests = _reads.SettledBy(granted.ReadId);
+        if (requests == 0) return;
+        if (granted.Index > state.CommitIndex || machine.HasBacklog) Refuse(_reads.DrainThoseWithAlternative(requests));
+        _reads.OnReadIndex(requests, granted.Index);
+        if (_reads.ReadId is null) node.Timers.Cancel(ReadIndexOverdue.Instance);
         AnswerApplied();
         BeginReadIndex();
     }

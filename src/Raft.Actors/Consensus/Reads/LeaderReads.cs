@@ -16,6 +16,8 @@ internal sealed class LeaderReads(
     private readonly PendingReads _reads = new(node.Settings.MaxPendingReads);
     private readonly PendingRefusals _refusals = new();
 
+    public ReadRoundSender Sender { get; } = new(node, leader, heartbeats);
+
     /// <summary>The number of queries that wait for a round.</summary>
     public int Count => _reads.Count;
 
@@ -47,8 +49,6 @@ internal sealed class LeaderReads(
     {
         if (leader.Followers.TryGetValue(request.From, out var follower) && Confirms(request, follower))
         {
-            if (follower.ToldCommit < state.CommitIndex) heartbeats.SendHeartbeat(request.From, follower);
-            follower.ToldCommit = state.CommitIndex;
             Grant(request.From, request.ReadId, state.CommitIndex);
             return;
         }
@@ -76,23 +76,14 @@ internal sealed class LeaderReads(
     /// <summary>So many proposals are committed, for which refusals may have waited.</summary>
     public void OnCommitted(int proposals) => _refusals.OnCommitted(proposals);
 
-    /// <summary>
-    /// A leader does not know the commit index before an entry of its own term is committed (Raft §8). A follower that is many
-    /// rounds behind gets only the regular heartbeats, so that messages to an unreachable node don't pile up. The heartbeat
-    /// under way doesn't count, or reads would wait for the next one.
-    /// </summary>
+    /// <summary>A leader does not know the commit index before an entry of its own term is committed (Raft §8).</summary>
     public void BeginReadRound()
     {
         ReadRefusals();
         if (state.CommitIndex < leader.FirstIndexOfTerm || !_reads.IsRoundDue) return;
         leader.BeginRound(node.Now);
         _reads.BeginRound(leader.Rounds.Newest, state.CommitIndex);
-        foreach (var (id, progress) in leader.Followers)
-        {
-            var unanswered = leader.Rounds.Newest - progress.Round;
-            if (unanswered <= node.Settings.MaxInflightAppends + 1) heartbeats.SendHeartbeat(id, progress);
-        }
-
+        Sender.Send();
         ConfirmRounds();
     }
 
@@ -106,6 +97,7 @@ internal sealed class LeaderReads(
     {
         var round = leader.MajorityRound();
         leader.Rounds.Confirm(round);
+        Sender.OnConfirmed(round);
         lease.Confirm();
         AnswerConfirmed(round);
     }
@@ -129,8 +121,17 @@ internal sealed class LeaderReads(
     private bool Confirms(RequestReadIndex request, Progress follower) => state.CommitIndex >= leader.FirstIndexOfTerm
         && leader.IsQuorumWith(follower) && state.Members.Counts(request) && state.Members.RemembersAll(request);
 
-    private void Grant(NodeId follower, long readId, LogIndex index) =>
+    /// <summary>A heartbeat goes ahead if the follower has not been told that the index is committed.</summary>
+    private void Grant(NodeId follower, long readId, LogIndex index)
+    {
+        if (leader.Followers.TryGetValue(follower, out var progress) && progress.ToldCommit < index)
+        {
+            heartbeats.SendHeartbeat(follower, progress);
+            progress.ToldCommit = state.CommitIndex;
+        }
+
         node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, index));
+    }
 
     private void ReadRefusals()
     {

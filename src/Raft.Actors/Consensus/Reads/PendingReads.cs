@@ -8,7 +8,7 @@ namespace Raft.Actors.Reads;
 /// read that arrives while a heartbeat round is under way waits for the next round, because answers to an older round prove
 /// nothing about it.
 /// </summary>
-/// <param name="capacity">Maximum number of queries. Each follower has one request at a time.</param>
+/// <param name="capacity">Maximum number of queries. Of each follower's requests only the newest is kept.</param>
 internal sealed class PendingReads(int capacity)
 {
     private Reads _waiting = new();

@@ -28,6 +28,7 @@ internal sealed class Progress
     private bool _probeOutstanding;
     private long _matchRound;
     private long _probeRound;
+    private long _askedRound;
     private LogIndex _firstIndex;
     private (LogIndex Match, long? Offset) _observed;
     private TimeSpan _movedAt;
@@ -90,6 +91,12 @@ internal sealed class Progress
 
     /// <summary>The newest heartbeat round that the follower has answered.</summary>
     public long Round { get; private set; }
+
+    /// <summary>Whether its answer helped to confirm the newest confirmed round, so that read rounds go to it first.</summary>
+    public bool IsPrompt { get; set; }
+
+    /// <summary>About how many read rounds it was sent and has not answered.</summary>
+    public int UnansweredRounds { get; private set; }
 
     /// <summary>
     /// The newest heartbeat round that the follower has answered with the promise to keep the leader for as long as the lease
@@ -256,12 +263,16 @@ internal sealed class Progress
         return now - _movedAt;
     }
 
+    /// <summary>The follower is sent a read round.</summary>
+    public void OnAsked(long round) => (_askedRound, UnansweredRounds) = (round, UnansweredRounds + 1);
+
     /// <summary>The follower answered a message of this round.</summary>
     /// <param name="round">The round.</param>
     /// <param name="now">When the answer arrived, on the leader's clock.</param>
     public void OnRound(long round, TimeSpan now)
     {
         Round = Math.Max(Round, round);
+        UnansweredRounds = round >= _askedRound ? 0 : Math.Max(0, UnansweredRounds - 1);
         HeardAt = now;
     }
 

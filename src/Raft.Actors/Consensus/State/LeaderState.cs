@@ -76,6 +76,9 @@ internal sealed class LeaderState
     /// <summary>Whether it commits nothing for a moment, while the archive reads the commit indexes of all groups.</summary>
     public bool HoldsCommits { get; set; }
 
+    /// <summary>Whether the leader and the followers that it asks first are a quorum.</summary>
+    public bool HasPromptQuorum => ReachedByQuorum(own: 1, static progress => progress.IsPrompt ? 1 : 0) > 0;
+
     /// <summary>Starts a heartbeat round.</summary>
     public void BeginRound(TimeSpan now)
     {

@@ -16,7 +16,7 @@ public sealed class FollowerReadsTests
         {
             reads.TryAdd(ann, new Query(id, default));
             if (id < 3) reads.BeginRequest(readId: id);
-            if (id == 1) reads.OnReadIndex(new LogIndex(7));
+            if (id == 1) reads.OnReadIndex(requests: 1, new LogIndex(7));
         }
 
         Assert.Equal([1L, 2, 3], reads.DrainAll().Select(read => read.Query.RequestId));

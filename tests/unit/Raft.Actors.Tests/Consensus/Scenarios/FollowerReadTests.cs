@@ -29,20 +29,55 @@ public sealed class FollowerReadTests : RaftScenario
     }
 
     [Fact]
-    public void Queries_that_arrive_during_a_request_wait_for_the_next_one()
+    public void A_query_that_arrives_during_a_request_gets_its_own_at_once()
     {
         FollowerOfN2();
         var first = Client.Asks(consistency: ReadConsistency.Follower);
         var request = N2.Expects<RequestReadIndex>();
         var second = Client.Asks(consistency: ReadConsistency.Follower);
-        N2.ExpectsNothing();
+        var next = N2.Expects<RequestReadIndex>();
         Grants(request, index: 1);
         Client.ExpectsAnswer(first, "1:1@1");
         Client.ExpectsNothing();
-        var next = N2.Expects<RequestReadIndex>();
-        Assert.NotEqual(request.ReadId, next.ReadId);
         Grants(next, index: 1);
         Client.ExpectsAnswer(second, "1:1@1");
+    }
+
+    [Fact]
+    public void With_four_requests_under_way_queries_share_the_next_and_an_answer_settles_all_earlier_ones()
+    {
+        FollowerOfN2();
+        long[] ids = [.. Enumerable.Range(0, 6).Select(_ => Client.Asks(consistency: ReadConsistency.Follower))];
+        var requests = N2.TakeAll().Cast<RequestReadIndex>().ToArray();
+        Assert.Equal(4, requests.Length);
+
+        Grants(requests[^1], index: 1);
+        foreach (var id in ids[..4]) Client.ExpectsAnswer(id, "1:1@1");
+        Client.ExpectsNothing();
+        Grants((RequestReadIndex)Assert.Single(N2.TakeAll()), index: 1);
+        foreach (var id in ids[4..]) Client.ExpectsAnswer(id, "1:1@1");
+    }
+
+    [Fact]
+    public void A_leader_asks_the_follower_that_answered_first_and_a_dead_one_delays_one_read()
+    {
+        var term = EstablishedLeader();
+        var id = Client.Asks();
+        N2.Accepts(term, match: 1, N2.Expects<AppendEntries>().Round);
+        Client.ExpectsAnswer(id, "");
+        N3.TakeAll();
+
+        id = Client.Asks();
+        N2.Expects<AppendEntries>();
+        N3.ExpectsNothing();
+        Advance(HeartbeatInterval / 10);
+        N3.Accepts(term, match: 1, N3.Expects<AppendEntries>().Round);
+        Client.ExpectsAnswer(id, "");
+
+        id = Client.Asks();
+        N3.Accepts(term, match: 1, N3.Expects<AppendEntries>().Round);
+        Client.ExpectsAnswer(id, "");
+        N2.ExpectsNothing();
     }
 
     [Fact]
@@ -168,7 +203,8 @@ public sealed class FollowerReadTests : RaftScenario
         N2.TakeAll();
         N3.Accepts(term, match: 1, round);
         Assert.Equal(
-            new ReadIndexGranted(Cluster, N1, new Term(term), ReadId: 7, new LogIndex(1)), N2.Expects<ReadIndexGranted>());
+            new ReadIndexGranted(Cluster, N1, new Term(term), ReadId: 7, new LogIndex(1)),
+            N2.ExpectsAfterHeartbeats<ReadIndexGranted>());
     }
 
     /// <summary>Hazard 12.</summary>
@@ -206,10 +242,12 @@ public sealed class FollowerReadTests : RaftScenario
     public void A_follower_that_is_many_rounds_behind_gets_heartbeats_alone()
     {
         var term = EstablishedLeader(settings: "raft.max-inflight-appends = 3");
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 8; i++)
         {
             var id = Client.Asks();
-            N2.Accepts(term, match: 1, N2.Expects<AppendEntries>().Round);
+            var round = N2.Expects<AppendEntries>().Round;
+            Advance(HeartbeatInterval / 10);
+            N2.Accepts(term, match: 1, round);
             Client.ExpectsAnswer(id, "");
         }
 
