@@ -92,6 +92,9 @@ public sealed record SimulationOptions
     /// </summary>
     public bool DrawLimits { get; init; } = true;
 
+    /// <summary>Whether the drawn settings give all or most nodes <c>raft.lease-reads = all</c>.</summary>
+    internal bool HasReadLeases { get; init; }
+
     /// <summary>Creates the default workload.</summary>
     internal static Func<Workload> KeyValue { get; } = () => new KeyValueWorkload();
 

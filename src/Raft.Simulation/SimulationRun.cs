@@ -36,7 +36,7 @@ internal sealed class SimulationRun(RunPlan plan, TraceRecorder? recorder = null
     {
         var options = plan.Options;
         var draws = new SeededRandom(plan.ScheduleSeed, "world");
-        var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings) : "";
+        var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings, options.HasReadLeases) : "";
         if (options.DrawLimits && plan.Focus is { } focus && plan.Faults.Count > 0)
             limits += $"\n{SimulatedSettings.DrawForTargets(draws, limits, options.Settings, focus.NeedsSnapshots)}";
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);

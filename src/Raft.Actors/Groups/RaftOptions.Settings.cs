@@ -81,10 +81,10 @@ public sealed partial class RaftOptions
     public bool? CheckQuorum { get; set; }
 
     /// <summary>
-    /// Whether a leader may answer queries from its lease, which trusts clocks (dissertation §6.4.1); needs <see cref="PreVote"/>
-    /// and <see cref="CheckQuorum"/> on all nodes. Default off.
+    /// Which reads may rest on a lease, which trusts clocks (dissertation §6.4.1); needs <see cref="PreVote"/> and
+    /// <see cref="CheckQuorum"/> on all nodes. Default off.
     /// </summary>
-    public bool? LeaseReads { get; set; }
+    public LeaseReads? LeaseReads { get; set; }
 
     /// <summary>
     /// Maximum deviation of a node's clock, as a fraction of elapsed time: 0 to below 0.5. The same on all nodes. Default 0.02.

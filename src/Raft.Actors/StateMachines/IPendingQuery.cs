@@ -8,7 +8,7 @@ internal interface IPendingQuery
     /// <summary>The cluster of the node that answers, whose id tells how often the group was recovered.</summary>
     ClusterId Cluster => default;
 
-    /// <summary>Whether a majority has shown that the state has all that was committed when the query began.</summary>
+    /// <summary>Whether a majority or a lease has shown that the state has all that was committed when the query began.</summary>
     bool IsLinearizable => false;
 
     /// <summary>It has waited, and reads the state only on this turn. So its reply names the entry that is applied now.</summary>

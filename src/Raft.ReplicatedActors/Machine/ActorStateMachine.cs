@@ -115,6 +115,8 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         // A decision runs no handler, and without it all later ones of its actor would be void.
         Skipping = new(CanSkip: () => !_store.LogsDecisions, Skip),
         Waiting = new(TryBeginQuery, Attach, Detach),
+        IsForAnyReplica = ActorScopes.IsForAnyReplica,
+        Scopes = ActorScopes.All,
         CaptureCanonical = CaptureCanonical,
         HasNewLayout = () => _store.Inboxes.Counts.Any(),
         ComparesAt = () => ComparesAt,

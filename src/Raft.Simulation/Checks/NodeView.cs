@@ -102,6 +102,12 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// <summary>Its shortest election timeout; null if it is that of <see cref="ClusterView.Settings"/>.</summary>
     public TimeSpan? ElectionTimeoutMin { get; internal init; }
 
+    /// <summary>Whether its settings say <c>raft.lease-reads = all</c>.</summary>
+    public bool HasReadLeases { get; internal init; }
+
+    /// <summary>Returns the last entry that its reads heed, if it holds a read lease now by its own clock; else null.</summary>
+    public Func<LogIndex?> LeaseCovers { get; internal set; } = () => null;
+
     /// <inheritdoc/>
     public override string ToString() => Id.Value;
 }

@@ -13,6 +13,9 @@ internal static class MessageDescription
         PreVoteGranted m => $"term {m.Term}, attempt {m.Attempt}",
         PreVoteDenied m => $"term {m.Term}, attempt {m.Attempt}, {m.Reason}",
         RequestReadIndex m => $"term {m.Term}, read {m.ReadId}",
+        LeaseReceipt m => $"term {m.Term}, {(m.Received == LogIndex.Limit ? "lease given up" : $"received {m.Received}")}",
+        ReadIndexGranted { Lease.Ticks: > 0 } m =>
+            $"term {m.Term}, read {m.ReadId}, index {m.Index}, lease of {(long)m.Lease.TotalMilliseconds} ms",
         ReadIndexGranted m => $"term {m.Term}, read {m.ReadId}, index {m.Index}",
         VoteDenied m => $"term {m.Term}, {m.Reason}",
         AppendEntries m => $"term {m.Term}, after entry {m.PreviousIndex} of term {m.PreviousTerm}, "

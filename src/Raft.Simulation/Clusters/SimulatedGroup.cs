@@ -18,10 +18,12 @@ internal sealed class SimulatedGroup
         (World, Number, var options) = (world, number, world.Options);
         (Workload, Settings, IsOfCatalog) = (workload, settings[0], isOfCatalog);
         var hasSeveralGroups = options.Settings.Count > 1 || isOfCatalog;
+        var hasReadLeases = settings.Any(own => own.HasReadLeases);
         Observer = new RunObserver(
             this,
             options.Checks ?? StandardChecks.Create(
-                Workload.HasEffects, hasSeveralGroups, Workload is IDecidingWorkload, options.HasStores),
+                Workload.HasEffects, hasSeveralGroups, Workload is IDecidingWorkload, options.HasStores, hasReadLeases,
+                readsParts: hasReadLeases && Workload is IDecidingWorkload),
             options.Recorder?.Group == number ? options.Recorder : null);
         Nodes =
             [.. settings.Select((own, i) => isOfCatalog ? new SimulatedReplica(this, own, i) : new SimulatedNode(this, own, i))];

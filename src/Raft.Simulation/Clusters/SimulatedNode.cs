@@ -216,6 +216,8 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
         {
             Preference = Settings.LeadershipPreference,
             ElectionTimeoutMin = Settings.ElectionTimeoutMin,
+            HasReadLeases = Settings.HasReadLeases,
+            LeaseCovers = () => Node?.ReadLease is var (until, covers) && Process?.Clock(Group.Loop.Now) < until ? covers : null,
             MayAvoidLeading = former?.MayAvoidLeading ?? false,
             Former = former,
             ClockRate = Host.ClockRate,

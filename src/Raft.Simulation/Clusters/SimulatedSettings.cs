@@ -55,6 +55,16 @@ internal static class SimulatedSettings
         "raft.pre-vote = off\nraft.check-quorum = off",
     ];
 
+    /// <summary>A node without read leases neither asks for one nor grants one, like a node of an earlier release.</summary>
+    private static readonly string[] ReadLeases =
+    [
+        "",
+        "",
+        ShortTimeouts,
+        "nodes.n2.raft.lease-reads = on\nnodes.n4.raft.lease-reads = on",
+        "nodes.n1.raft.lease-reads = off",
+    ];
+
     private static readonly string[] LeadershipKeys = ["raft.lease-reads", "raft.pre-vote", "raft.check-quorum"];
 
     /// <summary>
@@ -97,7 +107,8 @@ internal static class SimulatedSettings
     /// <summary>Returns the settings that a run draws; empty if it draws none.</summary>
     /// <param name="random">The source of randomness.</param>
     /// <param name="given">Settings that are fixed: the draw does not contradict what leases need.</param>
-    public static string Draw(SeededRandom random, string given)
+    /// <param name="hasReadLeases">Whether all or most nodes have read leases.</param>
+    public static string Draw(SeededRandom random, string given, bool hasReadLeases = false)
     {
         var limits = string.Join('\n', Limits.Select(alternatives => alternatives[random.Next(alternatives.Length)]));
         var leadership = Leadership[random.Next(Leadership.Length)];
@@ -105,6 +116,8 @@ internal static class SimulatedSettings
         var snapshots = Snapshots[random.Next(Snapshots.Length)];
         var hibernation = Hibernation[random.Next(Hibernation.Length)];
         var drawn = $"{RareSearches}\n{limits}\n{preferences}\n{snapshots}\n{hibernation}";
+        if (hasReadLeases)
+            leadership = $"raft {{ lease-reads = all, max-clock-drift = 0.1 }}\n{ReadLeases[random.Next(ReadLeases.Length)]}";
         return SaysHowToLead(given) ? drawn : $"{drawn}\n{leadership}";
     }
 

@@ -27,16 +27,23 @@ internal static class StandardChecks
     /// <param name="hasSeveralGroups">The same for the check of what groups share.</param>
     /// <param name="decides">The same for the check of a state machine that decides.</param>
     /// <param name="hasStores">The same for the check of state stores.</param>
+    /// <param name="hasReadLeases">The same for the check of read leases.</param>
+    /// <param name="readsParts">
+    /// Whether a query may be answered while only the part that it reads is recent. Then its index shows nothing, and the
+    /// workload judges its answer.
+    /// </param>
     public static IReadOnlyList<Check> Create(
-        bool hasEffects = true, bool hasSeveralGroups = true, bool decides = true, bool hasStores = true) =>
+        bool hasEffects = true, bool hasSeveralGroups = true, bool decides = true, bool hasStores = true,
+        bool hasReadLeases = true, bool readsParts = false) =>
     [
         .. OfNodes(),
-        .. OfClients(),
+        .. OfClients().Where(check => !readsParts || check is not ReadsAreFresh),
         .. OfTime(),
         .. hasEffects ? [new EffectsFollowCommands()] : Array.Empty<Check>(),
         .. hasSeveralGroups ? [new NoGroupStarves()] : Array.Empty<Check>(),
         .. decides ? [new DecisionsFollowCommands()] : Array.Empty<Check>(),
         .. hasStores ? [new StoresFollowTheLog()] : Array.Empty<Check>(),
+        .. hasReadLeases ? [new ReadLeasesHold()] : Array.Empty<Check>(),
     ];
 
     private static Check[] OfNodes() =>

@@ -15,7 +15,9 @@ internal static class RpcGuard
         {
             RequestVote m => Problem(m.LastLogIndex) ?? Problem(m.LastLogTerm, m.Term),
             RequestPreVote m => Problem(m.LastLogIndex) ?? Problem(m.LastLogTerm, m.Term),
-            ReadIndexGranted m => Problem(m.Index),
+            ReadIndexGranted m => Problem(m.Index)
+                ?? (m.Lease < TimeSpan.Zero || m.Lease > ReadLeaseLimit.Longest ? $"no read lease lasts {m.Lease}" : null),
+            LeaseReceipt m => Problem(m.Received),
             AppendEntries m => Problem(m),
             InstallSnapshot m => Problem(m),
             RequestState m => Problem(m.Start.Index) ?? Problem(m.Committed.Index) ?? Problem(m.Needed),

@@ -211,6 +211,16 @@ internal sealed class StateMachineLink(
     /// <summary>Sends a message about deciding. It need not wait for the entries that were committed before.</summary>
     public void TellAdapter(object message) => _actor.Tell(message);
 
+    /// <inheritdoc cref="Capabilities.Scopes"/>
+    public ReadScopes? Scopes => Capabilities.Scopes;
+
+    /// <summary>Whether a follower may answer a linearizable query whose caller has not said so.</summary>
+    public bool IsForAnyReplica(Query query) =>
+        !query.IsBarrier && (Capabilities.IsForAnyReplica?.Invoke(query.Payload) ?? Capabilities.Waiting is null);
+
+    /// <summary>Whether a query asks about the leadership itself, so that no lease may stand for a round.</summary>
+    public bool NeedsRound(Query query) => query.IsBarrier || Capabilities.Leading?.IsForLeader(query.Payload.Span) == true;
+
     /// <summary>Whether the limit allows one more query.</summary>
     public bool HasRoom(int waiting = 0) => Unanswered + waiting < settings.MaxPendingReads;
 
@@ -218,7 +228,7 @@ internal sealed class StateMachineLink(
     /// <param name="client">The client.</param>
     /// <param name="queries">Its queries.</param>
     /// <param name="confirmedIn">The term in which a majority confirmed this leader after they arrived; null if none did.</param>
-    /// <param name="isGranted">Whether this follower has reached an index that its leader granted after they arrived.</param>
+    /// <param name="isGranted">Whether a granted index or a lease shows that the state has all that was committed.</param>
     public void Answer(IActorRef client, List<Query> queries, Term? confirmedIn = null, bool isGranted = false)
     {
         Unanswered += queries.Count;

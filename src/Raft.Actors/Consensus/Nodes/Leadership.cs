@@ -30,7 +30,7 @@ internal sealed class Leadership
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
     /// <param name="handlers">The handlers of the node.</param>
-    /// <param name="onDurable">Called when an append is on the leader's own disk.</param>
+    /// <param name="onDurable">Commits what it can: an append is on the leader's own disk, or a receipt has come.</param>
     public Leadership(LeaderState leader, ProposalQueue proposals, NodeHandlers handlers, Action<Leadership> onDurable)
     {
         var (node, state, journal, send, _, machine, _) = handlers.Parts;
@@ -45,7 +45,8 @@ internal sealed class Leadership
         Effects = new LeaderEffects(node, state, leader, Replicator, machine, transfer, Hibernation);
         Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.RecordTime);
         Lease = new LeaderLease(node, state, leader, Transfer);
-        Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
+        ReadLeases = new ReadLeaseGrants(node, state, leader, Lease, Transfer, () => onDurable(this));
+        Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease, ReadLeases);
         _gate = new FormatGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
         Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, _gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
@@ -73,6 +74,8 @@ internal sealed class Leadership
     public LeaderReads Reads { get; }
 
     public LeaderLease Lease { get; }
+
+    public ReadLeaseGrants ReadLeases { get; }
 
     public SnapshotSender Snapshots { get; }
 
@@ -112,7 +115,7 @@ internal sealed class Leadership
                 return false;
             case BootstrapPresence presence: _handlers.Names.WarnIfDuplicate(State, presence.From.Node); return false;
             case RequestPreVote request: _handlers.Names.WarnIfDuplicate(State, request.From); return false;
-            default: return false;
+            default: return ReadLeases.Receive(message);
         }
     }
 
@@ -139,6 +142,8 @@ internal sealed class Leadership
         if (_node.Telemetry.Gauges is { AreRead: true } gauges)
             gauges.Leader = State.Reading(
                 Proposals.UnappliedProposals, Reads.Count, _state.Log.LastIndex, _state.CommitIndex, _node.Now);
+        ReadLeases.OnHeartbeat();
+        Transfer.RevokeReadLeases();
         Transfer.PursueTransfer();
         _handlers.Signed?.ShareHeads();
         Transfer.TransferToPreferred();
@@ -154,6 +159,7 @@ internal sealed class Leadership
     {
         Replicator.StopHeartbeatTimer();
         Reads.Sender.End();
+        ReadLeases.End();
         _node.Telemetry.Limits.Remove(this);
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);

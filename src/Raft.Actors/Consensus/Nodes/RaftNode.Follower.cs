@@ -15,7 +15,7 @@ internal sealed partial class RaftNode
     {
         var reads = _handlers.NewFollowerReader();
         Become(FollowerBehaviour(reads));
-        Enter(new RoleState(RaftRole.Follower) { Leave = _ => reads.RefuseReads() }, leader, why);
+        Enter(new RoleState(RaftRole.Follower) { Leave = _ => reads.RefuseReads(), ReadLease = reads.Lease }, leader, why);
         return FollowerBehaviour(reads);
     }
 
@@ -26,12 +26,13 @@ internal sealed partial class RaftNode
         switch (message)
         {
             case AppendEntries append when append.Term == Term:
-                if (_handlers.Admission.IsFromLeader(append)) OnAppendEntries(append);
-                reads.AnswerApplied();
+                if (!_handlers.Admission.IsFromLeader(append)) return true;
+                OnAppendEntries(append);
+                reads.OnAppended(append);
                 return true;
             case InstallSnapshot part when part.Term == Term:
                 if (_handlers.Admission.IsFromLeader(part)) OnInstallSnapshot(part);
-                reads.AnswerApplied();
+                reads.OnSnapshotPart();
                 return true;
             case ElectionTimeout: OnElectionTimeout(); return true;
             case TimeoutNow now when now.Term == Term: OnTimeoutNow(now); return true;

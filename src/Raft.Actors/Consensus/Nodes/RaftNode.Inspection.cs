@@ -48,6 +48,8 @@ internal sealed partial class RaftNode
     /// <summary>Whether a leadership transfer is under way.</summary>
     public bool IsTransferring => _handlers.Transfer.IsUnderWay;
 
+    public (TimeSpan Until, LogIndex Covers)? ReadLease => _state.Current.ReadLease();
+
     public bool IsHibernating => _handlers.Inspector.IsHibernating;
 
     /// <summary>The tampering that this node has found.</summary>

@@ -219,6 +219,7 @@ internal sealed partial class RaftNode
     {
         if (leader.State.HoldsCommits) return;
         var match = leader.State.MajorityMatch(_journal.DurableIndex);
+        match = leader.ReadLeases.Committable(match);
         if (match <= CommitIndex || _log.TermAt(match) != Term) return;
         var isChanging = _members.History.ChangedAt > CommitIndex;
         Commit(match, leader.DrainCommitted(match));
@@ -236,10 +237,9 @@ internal sealed partial class RaftNode
         if (leader.Lease.NeedsNewTerm && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
 
-    /// <summary>Scripts ask for no lease, so the leader looks for such work itself.</summary>
+    /// <summary>Scripts and reads ask for no leadership, so the leader looks for their need of it itself.</summary>
     private void ResumeWork(Leadership leader)
     {
-        if (_state.Leads(leader.State.Term) && leader.Lease.HasEndedWorkInVain() && MayTakeOver)
-            BecomeCandidate(isTransfer: true);
+        if (_state.Leads(leader.State.Term) && leader.Lease.IsNewTermDue() && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
 }

@@ -19,10 +19,10 @@ internal sealed partial class RaftNode
     {
         _context.LearnAddresses(_members.Current);
         _handlers.Readmission.CheckReadmission();
+        _election.OnStarted(Now, _settings.IsPreVoteOn && Term > Term.Zero && !_members.WasAlwaysAlone);
         ResetElectionTimer();
         if (_settings.IsPreVoteOn && _members.WasAlwaysAlone)
             Timers.StartSingleTimer(ElectionTimeout.Instance, ElectionTimeout.Instance, TimeSpan.Zero);
-        _election.OnLeaderHeard(Now);
         _state.Startup.LeaderDueAt = Now + (2 * _settings.ElectionTimeoutMax);
         var follower = BecomeFollower(leader: null, why: null);
         ApplyRecovered();

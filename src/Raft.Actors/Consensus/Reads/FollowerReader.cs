@@ -9,30 +9,56 @@ namespace Raft.Actors.Reads;
 
 /// <summary>
 /// Answers linearizable queries on a follower (dissertation §6.4). The leader, which has to confirm its leadership, only names
-/// the index up to which the follower must have applied the log. The object ends with the role.
+/// the index up to which the follower must have applied the log. With a <see cref="ReadLease"/> most queries need no message.
+/// The object ends with the role.
 /// </summary>
 internal sealed class FollowerReader(
     NodeContext node, IRaftState state, DurableSender send, StateMachineLink machine, QueryIntake intake)
 {
     private readonly FollowerReads _reads = new(node.Settings.MaxPendingReads);
+    private readonly ReadLease _lease = new(node, state, send);
+    private readonly UncommittedWrites _writes = new(state, machine.Scopes);
+
+    /// <inheritdoc cref="ReadLease.Promise"/>
+    public (TimeSpan Until, LogIndex Covers)? Lease() => _lease.Promise;
+
+    private bool MayLease => node.Settings.HasReadLeases && !machine.HasBacklog && !machine.HasDiverged;
+
+    private bool Serves => state.Leader is not null && !machine.IsLost;
 
     /// <returns>False for a message about something else.</returns>
     public bool Receive(object message)
     {
         switch (message)
         {
-            case ClientQuery { Consistency: ReadConsistency.Follower } query when state.Leader is not null && !machine.IsLost:
-                intake.Accept(query, _reads.TryAdd);
-                BeginReadIndex();
+            case ClientQuery { Consistency: ReadConsistency.Follower } query when Serves: OnQueries(query); return true;
+            case ClientQuery { Consistency: ReadConsistency.Linearizable, Queries: [{ HasAlternative: true }, ..] } query
+                when Serves:
+                OnQueries(intake.LeaveToLeader(query));
                 return true;
             case ReadIndexGranted granted when granted.Term == state.Term: OnReadIndex(granted); return true;
+            case RevokeLease revoked when revoked.Term == state.Term: _lease.OnRevoked(revoked); return true;
             case ReadIndexOverdue: SendReadIndexRequest(); return true;
             default: return false;
         }
     }
 
+    /// <summary>The node has handled an append of its leader.</summary>
+    public void OnAppended(AppendEntries append)
+    {
+        _lease.OnAppended(append);
+        AnswerApplied();
+    }
+
+    /// <summary>The node has handled a part of its leader's snapshot, which replaces the state bit by bit.</summary>
+    public void OnSnapshotPart()
+    {
+        _lease.GiveUp();
+        AnswerApplied();
+    }
+
     /// <summary>Passes queries to the state machine, which has already been sent all committed entries.</summary>
-    public void AnswerApplied()
+    private void AnswerApplied()
     {
         if (!_reads.IsAnswerable(state.CommitIndex)) return;
         foreach (var client in _reads.DrainAnswerable(state.CommitIndex))
@@ -43,7 +69,20 @@ internal sealed class FollowerReader(
     public void RefuseReads()
     {
         node.Timers.Cancel(ReadIndexOverdue.Instance);
+        _lease.GiveUp();
         Refuse(_reads.DrainAll());
+    }
+
+    /// <summary>What a query awaits shares its confirmation only if no entry at all is in doubt.</summary>
+    private void OnQueries(ClientQuery query)
+    {
+        var isLeased = query.Queries.Count > 0 && _lease.IsHeld && MayLease;
+        if (isLeased && _lease.Received <= state.CommitIndex)
+            query = intake.AnswerByLease(query, mustWait: static _ => false, isAllRecent: true);
+        else if (isLeased)
+            query = intake.AnswerByLease(query, one => _writes.Affect(one, _lease.Received), isAllRecent: false);
+        if (query.Queries.Count > 0) intake.Accept(query, _reads.TryAdd);
+        BeginReadIndex(isRenewalDue: isLeased && _reads.ReadId is null && _lease.IsRenewalDue);
     }
 
     private void Refuse(IEnumerable<(IActorRef Client, Query Query)> reads)
@@ -53,10 +92,11 @@ internal sealed class FollowerReader(
         replies.Send();
     }
 
-    private void BeginReadIndex()
+    private void BeginReadIndex(bool isRenewalDue = false)
     {
-        if (!_reads.IsRequestDue) return;
+        if (!_reads.IsRequestDue && !isRenewalDue) return;
         _reads.BeginRequest(node.Numbers.Next());
+        if (MayLease) _lease.Request(_reads.ReadId!.Value);
         SendReadIndexRequest();
     }
 
@@ -64,7 +104,8 @@ internal sealed class FollowerReader(
     private void SendReadIndexRequest()
     {
         if (state.Leader is not { } leader || _reads.ReadId is not { } readId) return;
-        send.WhenTermDurable(node.Peers[leader], new RequestReadIndex(state.Cluster, node.Id, state.Term, readId));
+        var request = new RequestReadIndex(state.Cluster, node.Id, state.Term, readId) { Holder = _lease.HolderOf(readId) };
+        send.WhenTermDurable(node.Peers[leader], request);
         node.Schedule(ReadIndexOverdue.Instance, node.Settings.HeartbeatInterval);
     }
 
@@ -72,6 +113,7 @@ internal sealed class FollowerReader(
     {
         var requests = _reads.SettledBy(granted.ReadId);
         if (requests == 0) return;
+        _lease.OnGranted(granted);
         if (granted.Index > state.CommitIndex || machine.HasBacklog) Refuse(_reads.DrainThoseWithAlternative(requests));
         _reads.OnReadIndex(requests, granted.Index);
         if (_reads.ReadId is null) node.Timers.Cancel(ReadIndexOverdue.Instance);

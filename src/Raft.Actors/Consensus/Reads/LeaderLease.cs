@@ -11,6 +11,8 @@ internal sealed class LeaderLease(NodeContext node, IRaftState state, LeaderStat
     /// <summary>Whether anything needs the lease; otherwise the leader does not look for the followers' promises.</summary>
     private bool _isUsed = node.Settings.AreLeaseReadsOn;
 
+    private readonly Suspensions _suspensions = new(node);
+
     /// <summary>
     /// Lease reads (dissertation §6.4.1): after a majority heard this leader, none of those nodes votes for another one before
     /// its shortest election timeout has elapsed, so no other leader exists. Nodes with a shorter timeout than the leader, or
@@ -23,12 +25,22 @@ internal sealed class LeaderLease(NodeContext node, IRaftState state, LeaderStat
         && leader.Lease.ConfirmedAt is { } sentAt
         && node.Now - sentAt < node.Settings.Lease;
 
+    /// <summary>Until when any linearizable read may rest on the lease; null if none may now.</summary>
+    public TimeSpan? ReadableUntil =>
+        node.Settings.HasReadLeases && IsHeld && (leader.Lease.ConfirmedAt!.Value, node.Now) is var (sentAt, now)
+        && now - sentAt < node.Settings.ReadLease && _suspensions.NoneSince(sentAt, now)
+            ? sentAt + node.Settings.ReadLease
+            : null;
+
+    /// <summary>Whether work or read leases have to wait for a new term, which the leader may now begin.</summary>
+    public bool IsNewTermDue() => HasEndedWorkInVain() || (node.Settings.HasReadLeases && NeedsNewTerm);
+
     /// <summary>A transfer that failed leaves no lease for the rest of the term.</summary>
     public bool NeedsNewTerm =>
         transfer.HasSentTimeoutNow && !transfer.IsUnderWay && leader.HasQuorum(state.Members.Current, node.Now);
 
     /// <summary>Whether a transfer that failed has ended work, which begins at most once in a term.</summary>
-    public bool HasEndedWorkInVain() => !transfer.IsUnderWay && !transfer.TryResumeWork() && node.Now >= leader.LeasedUntil
+    private bool HasEndedWorkInVain() => !transfer.IsUnderWay && !transfer.TryResumeWork() && node.Now >= leader.LeasedUntil
         && leader.HasQuorum(state.Members.Current, node.Now);
 
     /// <summary>Leases the leadership to work of this process. Before that has ended, the leader makes nobody campaign.</summary>

@@ -11,7 +11,7 @@ namespace Raft.Actors.Reads;
 /// <summary>How a leader answers reads without writing to the log (Raft §8, dissertation §6.4, docs/design/reads.md).</summary>
 internal sealed class LeaderReads(
     NodeContext node, IRaftState state, LeaderState leader, IHeartbeats heartbeats, StateMachineLink machine, QueryIntake intake,
-    LeaderLease lease)
+    LeaderLease lease, ReadLeaseGrants leases)
 {
     private readonly PendingReads _reads = new(node.Settings.MaxPendingReads);
     private readonly PendingRefusals _refusals = new();
@@ -30,10 +30,12 @@ internal sealed class LeaderReads(
 
     /// <summary>
     /// Linearizable reads (Raft §8, dissertation §6.4): no read appends to the log. One heartbeat round for all waiting reads
-    /// confirms that this node still leads; then the state machine answers.
+    /// confirms that this node still leads; then the state machine answers. With read leases, the lease confirms it.
     /// </summary>
     public void OnClientQuery(ClientQuery query)
     {
+        if (lease.ReadableUntil is not null) query = intake.AnswerByLease(query, machine.NeedsRound, isAllRecent: true);
+        if (query.Queries.Count == 0) return;
         intake.Accept(query, _reads.TryAdd);
         BeginReadRound();
     }
@@ -41,7 +43,7 @@ internal sealed class LeaderReads(
     public void OnLeaseQuery(ClientQuery query)
     {
         if (!node.Settings.AreLeaseReadsOn) RefuseLease(query);
-        else if (lease.IsHeld) intake.AnswerNow(query);
+        else if (!node.Settings.HasReadLeases && lease.IsHeld) intake.AnswerNow(query, isLeased: true);
         else OnClientQuery(query);
     }
 
@@ -49,7 +51,7 @@ internal sealed class LeaderReads(
     {
         if (leader.Followers.TryGetValue(request.From, out var follower) && Confirms(request, follower))
         {
-            Grant(request.From, request.ReadId, state.CommitIndex);
+            Grant(request, state.CommitIndex);
             return;
         }
 
@@ -110,7 +112,7 @@ internal sealed class LeaderReads(
     {
         if (_reads.DrainConfirmed(round) is not { } confirmed) return;
         foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads], leader.Term);
-        foreach (var (follower, readId) in confirmed.Requests) Grant(follower, readId, confirmed.Index);
+        foreach (var request in confirmed.Requests.Values) Grant(request, confirmed.Index);
         BeginReadRound();
     }
 
@@ -121,16 +123,22 @@ internal sealed class LeaderReads(
     private bool Confirms(RequestReadIndex request, Progress follower) => state.CommitIndex >= leader.FirstIndexOfTerm
         && leader.IsQuorumWith(follower) && state.Members.Counts(request) && state.Members.RemembersAll(request);
 
-    /// <summary>A heartbeat goes ahead if the follower has not been told that the index is committed.</summary>
-    private void Grant(NodeId follower, long readId, LogIndex index)
+    /// <summary>
+    /// A heartbeat goes ahead if the follower has not been told that the index is committed. A lease also serves later reads, so
+    /// its index includes what was committed during the round, without the holder's receipt.
+    /// </summary>
+    private void Grant(RequestReadIndex request, LogIndex index)
     {
+        var (follower, time) = (request.From, leases.Grant(request));
+        if (time > TimeSpan.Zero) index = state.CommitIndex;
         if (leader.Followers.TryGetValue(follower, out var progress) && progress.ToldCommit < index)
         {
             heartbeats.SendHeartbeat(follower, progress);
             progress.ToldCommit = state.CommitIndex;
         }
 
-        node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, index));
+        node.Peers[follower].Tell(
+            new ReadIndexGranted(state.Cluster, node.Id, state.Term, request.ReadId, index) { Lease = time });
     }
 
     private void ReadRefusals()

@@ -31,7 +31,7 @@ internal sealed class PendingReads(int capacity)
     }
 
     /// <summary>Adds a follower's request, which replaces an older one.</summary>
-    public void Add(RequestReadIndex request) => _waiting.Requests[request.From] = request.ReadId;
+    public void Add(RequestReadIndex request) => _waiting.Requests[request.From] = request;
 
     /// <summary>Starts a round for all waiting reads.</summary>
     /// <param name="round">The number of the heartbeat round.</param>
@@ -61,7 +61,7 @@ internal sealed class PendingReads(int capacity)
     {
         public List<(IActorRef Client, Query Query)> Queries { get; } = [];
 
-        public Dictionary<NodeId, long> Requests { get; } = [];
+        public Dictionary<NodeId, RequestReadIndex> Requests { get; } = [];
 
         public bool IsEmpty => Queries.Count == 0 && Requests.Count == 0;
     }
@@ -70,6 +70,6 @@ internal sealed class PendingReads(int capacity)
 /// <summary>Reads that may be answered.</summary>
 /// <param name="Index">The leader's commit index when their round started.</param>
 /// <param name="Queries">The queries, by client.</param>
-/// <param name="Requests">The ids of the followers' requests.</param>
+/// <param name="Requests">The followers' requests.</param>
 internal sealed record ConfirmedReads(
-    LogIndex Index, IEnumerable<IGrouping<IActorRef, Query>> Queries, IReadOnlyDictionary<NodeId, long> Requests);
+    LogIndex Index, IEnumerable<IGrouping<IActorRef, Query>> Queries, IReadOnlyDictionary<NodeId, RequestReadIndex> Requests);

@@ -31,7 +31,7 @@ internal sealed class NodeContext(IActorContext actor, IWithTimers timers, ILogg
     /// <summary>The time on the node's monotonic clock.</summary>
     public TimeSpan Now => _clock.MonotonicClock;
 
-    /// <summary>The time on the wall clock. No rule of Raft may depend on it.</summary>
+    /// <summary>The time on the wall clock. It may end a lease early, and no other rule of Raft depends on it.</summary>
     public DateTimeOffset WallClock => _clock.Now;
 
     public ILoggingAdapter Logger => logger;

@@ -18,6 +18,7 @@ internal sealed class LeaderState
     private const int RemovalNoticeTimeouts = 10;
 
     private readonly RaftSettings _settings;
+    private TimeSpan _workLeasedUntil = TimeSpan.MinValue;
     private bool _isVoter;
     private bool _isOutgoing;
     private bool _isJoint;
@@ -55,8 +56,15 @@ internal sealed class LeaderState
 
     public BatchPace Pace { get; } = new();
 
-    /// <summary>The end of the newest lease that work of this process has.</summary>
-    public TimeSpan LeasedUntil { get; set; } = TimeSpan.MinValue;
+    /// <summary>The followers that have read leases.</summary>
+    public LeaseHolders Holders { get; } = new();
+
+    /// <summary>The end of the newest lease that work of this process has, or of a later one of a follower.</summary>
+    public TimeSpan LeasedUntil
+    {
+        get => Holders.Until is var ofReads && ofReads > _workLeasedUntil ? ofReads : _workLeasedUntil;
+        set => _workLeasedUntil = value;
+    }
 
     /// <inheritdoc cref="AppendEntries.MembersVersion"/>
     public int MembersVersion { get; set; }
@@ -164,7 +172,7 @@ internal sealed class LeaderState
     public long LeaseRound() => ReachedByQuorum(long.MaxValue, static progress => progress.LeaseRound);
 
     /// <summary>
-    /// Whether work has a lease from the former voters, within which the new ones could elect another leader. They have heard
+    /// Whether a lease rests on the former voters, within which the new ones could elect another leader. They have heard
     /// this one since the lease began, so only hasty ones can.
     /// </summary>
     public bool NeedsFormerVoters(TimeSpan now) =>

@@ -28,6 +28,9 @@ internal sealed record RoleState(RaftRole Role)
     /// <summary>The number of commands that the state machine has yet to decide.</summary>
     public Func<int> UndecidedCommands { get; init; } = () => 0;
 
+    /// <summary>The end of a follower's read lease, and the last entry that may be committed meanwhile; null for none.</summary>
+    public Func<(TimeSpan Until, LogIndex Covers)?> ReadLease { get; init; } = () => null;
+
     /// <summary>Whether a leader hibernates with its group.</summary>
     public Func<bool> IsHibernating { get; init; } = () => false;
 

@@ -80,7 +80,7 @@ internal sealed class LeaderTransfer(
     }
 
     /// <summary>
-    /// Sends TimeoutNow once the target has all entries and no work of this process has the leadership any more, and again with
+    /// Sends TimeoutNow once the target has all entries and neither work nor a follower has a lease any more, and again with
     /// every heartbeat until the target campaigns.
     /// </summary>
     public void PursueTransfer()
@@ -92,11 +92,23 @@ internal sealed class LeaderTransfer(
         node.Peers[target].Tell(new TimeoutNow(state.Cluster, node.Id, state.Term));
     }
 
+    /// <summary>Asks for the read leases back, which the transfer would otherwise have to wait out.</summary>
+    public void RevokeReadLeases()
+    {
+        if (!IsUnderWay) return;
+        foreach (var holder in leader.Holders.All)
+        {
+            if (holder.Holds(node.Now))
+                node.Peers[holder.Node].Tell(new RevokeLease(state.Cluster, node.Id, state.Term, holder.Number));
+        }
+    }
+
     private void BeginTransfer(NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
         transfer.Begin(target, requesters);
         (_workDeadline, _handlers) = (node.Now + node.Settings.LeaderWorkTimeout, null);
         Jobs?.Close();
+        RevokeReadLeases();
         PursueTransfer();
         var workTime = node.Settings.LeaderWorkTimeout + (Jobs?.Handlers?.Limit ?? TimeSpan.Zero);
         if (transfer.AwaitsWork) node.Schedule(TransferDeadline.Instance, workTime + node.Settings.ElectionTimeoutMax);

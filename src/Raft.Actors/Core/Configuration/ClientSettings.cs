@@ -81,6 +81,10 @@ public sealed class ClientSettings
     [Bytes("raft.max-command-bytes")]
     public int MaxCommandBytes { get; private init; }
 
+    /// <summary>The nodes' <c>raft.lease-reads</c>: with <c>all</c>, linearizable queries go to the nearest replica.</summary>
+    [LeaseReads("raft.lease-reads")]
+    public LeaseReads LeaseReads { get; private init; }
+
     private void CheckBelowTimeout(string key, TimeSpan value)
     {
         if (value >= RequestTimeout)

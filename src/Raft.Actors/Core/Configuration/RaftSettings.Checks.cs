@@ -52,7 +52,11 @@ public sealed partial class RaftSettings
             $"raft.max-inflight-bytes ({MaxInflightBytes}) must be at least raft.max-append-bytes ({MaxAppendBytes}).");
         Require(
             !AreLeaseReadsOn || (IsPreVoteOn && IsCheckQuorumOn),
-            "raft.lease-reads is on, and needs raft.pre-vote and raft.check-quorum to be on too.");
+            $"raft.lease-reads is {LeaseReads}, and needs raft.pre-vote and raft.check-quorum to be on too.");
+        Require(
+            !HasReadLeases || 2 * HeartbeatInterval <= Protocol.ReadLeaseLimit.Longest,
+            "raft.lease-reads is all, and needs a raft.heartbeat-interval of at most "
+            + $"{Show(Protocol.ReadLeaseLimit.Longest / 2)}, because heartbeats extend the leases.");
         Require(
             RestartBackoffMax >= RestartBackoffMin,
             $"raft.restart-backoff-max ({Show(RestartBackoffMax)}) must not be below raft.restart-backoff-min "

@@ -174,11 +174,17 @@ public sealed partial class RaftSettings
     public bool IsCheckQuorumOn { get; private init; }
 
     /// <summary>
-    /// Whether a leader may answer queries from its lease, which trusts clocks (dissertation §6.4.1); needs
-    /// <see cref="IsPreVoteOn"/> and <see cref="IsCheckQuorumOn"/> on all nodes.
+    /// Which reads may rest on a lease, which trusts clocks (dissertation §6.4.1); needs <see cref="IsPreVoteOn"/> and
+    /// <see cref="IsCheckQuorumOn"/> on all nodes.
     /// </summary>
-    [Flag("raft.lease-reads")]
-    public bool AreLeaseReadsOn { get; private init; }
+    [LeaseReads("raft.lease-reads")]
+    public LeaseReads LeaseReads { get; private init; }
+
+    /// <summary>Whether any reads may rest on a lease.</summary>
+    public bool AreLeaseReadsOn => LeaseReads != LeaseReads.Off;
+
+    /// <summary>Whether every replica may answer linearizable reads from a lease.</summary>
+    internal bool HasReadLeases => LeaseReads == LeaseReads.All;
 
     /// <summary>
     /// Maximum deviation of a node's clock, as a fraction of elapsed time: 0 to below 0.5. The same on all nodes.
@@ -190,7 +196,11 @@ public sealed partial class RaftSettings
     /// How long after a round of heartbeats that a majority answered no other leader can have been elected, on the leader's
     /// clock: the voters wait for <see cref="ElectionTimeoutMin"/> on theirs, which may be faster (dissertation §6.4.1).
     /// </summary>
-    internal TimeSpan Lease => ElectionTimeoutMin * ((1 - MaxClockDrift) / (1 + MaxClockDrift));
+    internal TimeSpan Lease => LessDrift(ElectionTimeoutMin);
+
+    /// <summary>The part of <see cref="Lease"/> on which the read leases of all replicas rest.</summary>
+    internal TimeSpan ReadLease =>
+        LessDrift(ElectionTimeoutMin < ReadLeaseLimit.Longest ? ElectionTimeoutMin : ReadLeaseLimit.Longest);
 
     /// <summary>Whether this node wants to lead.</summary>
     [Choice<LeadershipPreference>("raft.leadership-preference")]
@@ -371,4 +381,7 @@ public sealed partial class RaftSettings
 
     /// <summary>The settings of the group's clients.</summary>
     public ClientSettings Client { get; }
+
+    /// <summary>Returns how long this node may wait, by its clock, to be done before another has waited this long.</summary>
+    internal TimeSpan LessDrift(TimeSpan time) => time * ((1 - MaxClockDrift) / (1 + MaxClockDrift));
 }

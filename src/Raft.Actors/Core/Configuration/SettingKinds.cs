@@ -65,6 +65,12 @@ internal sealed class FlagAttribute(string key) : SettingAttribute(key)
     public override string TextOf(object? value) => (bool)value! ? "on" : "off";
 }
 
+/// <summary>A flag, or <c>all</c>.</summary>
+internal sealed class LeaseReadsAttribute(string key) : SettingAttribute(key)
+{
+    public override object Read(SettingsReader read) => read.Read(Key, "off, on or all", LeaseReads.Parse);
+}
+
 /// <summary>One of the names of an enumeration, in lower case.</summary>
 internal sealed class ChoiceAttribute<T>(string key) : SettingAttribute(key)
     where T : struct, Enum

@@ -80,7 +80,8 @@ internal sealed class SettingsReader(Config config)
     private static T Parse<T>(string key, Func<T> parse) =>
         UserInput.Parse(parse, e => new RaftConfigurationException($"{key}: {e.Message}", e));
 
-    private T Read<T>(string key, string expected, Func<string, T> parse)
+    /// <summary>A value whose parser says nothing helpful.</summary>
+    public T Read<T>(string key, string expected, Func<string, T> parse)
     {
         Require(key);
         var text = config.GetString(key)

@@ -73,7 +73,7 @@ public enum ReadConsistency
 {
     /// <summary>
     /// The answer reflects every write that was acknowledged before the query was sent: first a majority confirms that the leader
-    /// still leads (Raft §8, ReadIndex).
+    /// still leads (Raft §8, ReadIndex). With <c>raft.lease-reads = all</c> a replica's lease confirms that, which trusts clocks.
     /// </summary>
     Linearizable = 0,
 
@@ -214,6 +214,9 @@ internal static class RefusalCodes
 {
     public const string KeyIsUsed = "idempotency-key-used";
     public const string ReplicasDiffer = "replicas-differ";
+
+    /// <summary>A follower serves other queries, but this one needs the leader. No caller sees it.</summary>
+    public const string ForLeader = "for-leader";
 
     /// <summary>The state machine does not know the command. It is in the log, so its idempotency key is used up.</summary>
     public const string UnknownCommand = "unknown-command";

@@ -29,6 +29,9 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
         var spread = max - min;
         var timeout = min + (random.NextDouble() * spread);
 
+        // Its own vote waits like the others that it would give.
+        if (_leasedUntil > now + min) timeout += _leasedUntil - now - min;
+
         // A node that avoids leading lets the others go first.
         if (preference == LeadershipPreference.Avoid) timeout += max;
         (Timeout, _startedAt, IsSuspended) = (timeout, now, false);
@@ -62,10 +65,19 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    /// <summary>The node handled a message from its leader, or started.</summary>
+    /// <summary>The node has started, and does not know when it last heard a leader, or what its timeout was then.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="mayHavePromised">Whether a read lease may rest on what it did before.</param>
+    public void OnStarted(TimeSpan now, bool mayHavePromised)
+    {
+        _leaderHeardAt = now;
+        if (mayHavePromised) _leasedUntil = now + ReadLeaseLimit.Longest;
+    }
+
+    /// <summary>The node handled a message from its leader.</summary>
     public void OnLeaderHeard(TimeSpan now) => _leaderHeardAt = now;
 
-    /// <summary>The node has stepped down, and work of its process has the leadership until this time.</summary>
+    /// <summary>The node has stepped down, and its leadership is leased until this time.</summary>
     public void OnSteppedDown(TimeSpan leasedUntil)
     {
         if (leasedUntil > _leasedUntil) _leasedUntil = leasedUntil;

@@ -31,15 +31,27 @@ internal static partial class RaftCodec
 
     private static TimeoutNow FromProto(TimeoutNowRpc p, Sender s) => new(s.Cluster, s.From, s.Term);
 
-    private static RequestReadIndexRpc ToProto(RequestReadIndex m) => new() { Rpc = Header(m), ReadId = m.ReadId };
+    private static RequestReadIndexRpc ToProto(RequestReadIndex m) =>
+        new() { Rpc = Header(m), ReadId = m.ReadId, Holder = m.Holder };
 
-    private static RequestReadIndex FromProto(RequestReadIndexRpc p, Sender s) => new(s.Cluster, s.From, s.Term, p.ReadId);
+    private static RequestReadIndex FromProto(RequestReadIndexRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.ReadId) { Holder = p.Holder };
 
     private static ReadIndexGrantedRpc ToProto(ReadIndexGranted m) =>
-        new() { Rpc = Header(m), ReadId = m.ReadId, Index = m.Index.Value };
+        new() { Rpc = Header(m), ReadId = m.ReadId, Index = m.Index.Value, LeaseTicks = m.Lease.Ticks };
 
     private static ReadIndexGranted FromProto(ReadIndexGrantedRpc p, Sender s) =>
-        new(s.Cluster, s.From, s.Term, p.ReadId, new LogIndex(p.Index));
+        new(s.Cluster, s.From, s.Term, p.ReadId, new LogIndex(p.Index)) { Lease = new TimeSpan(p.LeaseTicks) };
+
+    private static LeaseReceiptRpc ToProto(LeaseReceipt m) =>
+        new() { Rpc = Header(m), Holder = m.Holder, Received = m.Received.Value };
+
+    private static LeaseReceipt FromProto(LeaseReceiptRpc p, Sender s) =>
+        new(s.Cluster, s.From, s.Term, p.Holder, new LogIndex(p.Received));
+
+    private static RevokeLeaseRpc ToProto(RevokeLease m) => new() { Rpc = Header(m), Holder = m.Holder };
+
+    private static RevokeLease FromProto(RevokeLeaseRpc p, Sender s) => new(s.Cluster, s.From, s.Term, p.Holder);
 
     private static TransferLeadershipMessage ToProto(TransferLeadership m)
     {

@@ -32,6 +32,8 @@ internal static partial class RaftCodec
         Format.OfRpc<TimeoutNow, TimeoutNowRpc>("TN", ToProto, TimeoutNowRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<RequestReadIndex, RequestReadIndexRpc>("RI", ToProto, RequestReadIndexRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<ReadIndexGranted, ReadIndexGrantedRpc>("RG", ToProto, ReadIndexGrantedRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<LeaseReceipt, LeaseReceiptRpc>("LRC", ToProto, LeaseReceiptRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<RevokeLease, RevokeLeaseRpc>("LRV", ToProto, RevokeLeaseRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<AppendEntries, AppendEntriesRpc>("AE", ToProto, AppendEntriesRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<AppendAccepted, AppendAcceptedRpc>("AA", ToProto, AppendAcceptedRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<AppendRejected, AppendRejectedRpc>("AR", ToProto, AppendRejectedRpc.Parser, FromProto, p => p.Rpc),

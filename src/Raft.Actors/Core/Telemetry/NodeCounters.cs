@@ -11,6 +11,7 @@ internal sealed class NodeCounters
     private readonly long[] _elections = new long[Outcomes.Length];
     private readonly long[] _refusals = new long[Reasons.Length];
     private long _reads;
+    private long _leasedReads;
     private long _snapshotFailures;
 
     /// <param name="source">The node's part of the metrics.</param>
@@ -35,6 +36,11 @@ internal sealed class NodeCounters
             "Queries that were sent to the node's state machine.",
             () => [new(Volatile.Read(ref _reads), own)]);
         source.Counter(
+            "raft.reads.leased",
+            "{read}",
+            "Queries that a lease has confirmed, without a message.",
+            () => [new(Volatile.Read(ref _leasedReads), own)]);
+        source.Counter(
             "raft.snapshot.failures",
             "{snapshot}",
             "Snapshots that the state machine failed to write.",
@@ -46,6 +52,8 @@ internal sealed class NodeCounters
     public void OnRefused(string reason) => Interlocked.Increment(ref _refusals[Array.IndexOf(Reasons, reason)]);
 
     public void OnReads(int count) => Interlocked.Add(ref _reads, count);
+
+    public void OnLeasedReads(int count) => Interlocked.Add(ref _leasedReads, count);
 
     public void OnSnapshotFailed() => Interlocked.Increment(ref _snapshotFailures);
 }

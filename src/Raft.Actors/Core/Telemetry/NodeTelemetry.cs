@@ -75,6 +75,8 @@ internal sealed class NodeTelemetry : IDisposable
 
     public void ReadsAccepted(int count) => _counters.OnReads(count);
 
+    public void ReadsLeased(int count) => _counters.OnLeasedReads(count);
+
     /// <param name="reason">One of those that <see cref="NodeCounters"/> lists.</param>
     public void Refused(string reason) => _counters.OnRefused(reason);
 

@@ -42,6 +42,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>Whether this linearizable query goes to the replica of its own process, as a follower read.</summary>
     public bool IsForOwnReplica { get; set; }
 
+    /// <summary>Whether it goes there only because replicas have leases, so that the replica says if it can answer.</summary>
+    public bool MayNeedLeader { get; set; }
+
     /// <summary>The key of a command that does not belong to the client's session; else null.</summary>
     public IdempotencyKey? Key { get; init; }
 

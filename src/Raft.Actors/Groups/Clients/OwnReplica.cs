@@ -13,5 +13,5 @@ internal sealed class OwnReplica(bool isFirst)
         now >= _avoidedUntil && contacts is [var own, ..] && (isFirst || own.Path.Address.HasLocalScope) ? own : null;
 
     /// <summary>The replica is down, behind or full, so queries go to the leader until a time.</summary>
-    public void OnFailed(ClientRequest request, TimeSpan until) => (request.IsForOwnReplica, _avoidedUntil) = (false, until);
+    public void OnFailed(TimeSpan until) => _avoidedUntil = until;
 }

@@ -119,6 +119,8 @@ internal sealed partial class RaftClientActor(
             return;
         }
 
+        if (_settings.LeaseReads == LeaseReads.All && request is { Kind: RequestKind.Query, IsForLeader: true })
+            request.IsForOwnReplica = request.MayNeedLeader = true;
         request.BeganAt = Now;
         request.Deadline = request.BeganAt + _settings.RequestTimeout;
         Add(request);
@@ -183,6 +185,7 @@ internal sealed partial class RaftClientActor(
             if (!_pending.TryGetValue(reply.RequestId, out var request)) continue;
             if (reply is NotLeader or Overloaded or ReadOnly or SessionExpired) request.OnRefused();
             if (request.IsForOwnReplica && reply is NotLeader or Overloaded) TurnToLeader(request, _settings.SearchAfter);
+            else if (request.IsForOwnReplica && reply is RequestRefused { Code: RefusalCodes.ForLeader }) TurnToLeader(request);
             else if (IsEnd(request, reply)) End(request, reply);
             else OnNoEnd(request, reply, isLeader);
         }
@@ -219,9 +222,12 @@ internal sealed partial class RaftClientActor(
         _ => true,
     };
 
-    private void TurnToLeader(ClientRequest query, TimeSpan time)
+    /// <param name="query">A query that the own replica has not answered.</param>
+    /// <param name="time">For how long all others go to the leader too; null if they don't.</param>
+    private void TurnToLeader(ClientRequest query, TimeSpan? time = null)
     {
-        _own.OnFailed(query, Now + time);
+        if (time is { } avoided) _own.OnFailed(Now + avoided);
+        query.IsForOwnReplica = false;
         SendAgain(query);
         SendSoon();
     }

@@ -15,6 +15,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
 {
     private readonly Batch _commands = new(null);
     private readonly Batch _ofOwnReplica = new(ReadConsistency.Follower);
+    private readonly Batch _ofOwnReplicaOrLeader = new(ReadConsistency.Linearizable);
     private readonly Batch[] _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Batch(consistency))];
 
     /// <summary>How far the leader's log time is at least ahead of the client's clock; null if it has not said.</summary>
@@ -26,7 +27,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     public void Add(ClientRequest request, IActorRef target)
     {
         var batch = request.Kind != RequestKind.Query ? _commands
-            : request.IsForOwnReplica ? _ofOwnReplica
+            : request.IsForOwnReplica ? (request.MayNeedLeader ? _ofOwnReplicaOrLeader : _ofOwnReplica)
             : _queries[(int)request.Consistency];
         var bytes = request.EncodedBytes;
         if (batch.Requests.Count == settings.MaxBatchRequests || batch.Bytes + bytes > settings.MaxBatchBytes) Send(batch);
@@ -40,6 +41,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     {
         Send(_commands);
         Send(_ofOwnReplica);
+        Send(_ofOwnReplicaOrLeader);
         foreach (var batch in _queries) Send(batch);
     }
 

@@ -25,7 +25,7 @@ internal static class ClockRule
             yield break;
         }
 
-        var areLeasesOn = facts.Diagnostics.Any(e => e.Setting("raft.lease-reads") == "on");
+        var areLeasesOn = facts.Diagnostics.Any(e => e.Setting("raft.lease-reads") is "on" or "all");
         var way = worst.Ahead > TimeSpan.Zero ? "ahead of" : "behind";
         yield return Subject.About(worst.NodeId).Report(
             areLeasesOn || difference >= Large ? Severity.Warning : Severity.Note,

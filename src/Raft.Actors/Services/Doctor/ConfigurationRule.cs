@@ -39,7 +39,7 @@ internal static class ConfigurationRule
 
     private static IEnumerable<Finding> Differences(ClusterFacts facts)
     {
-        var areLeasesOn = facts.Diagnostics.Any(e => e.Setting("raft.lease-reads") == "on");
+        var areLeasesOn = facts.Diagnostics.Any(e => e.Setting("raft.lease-reads") is "on" or "all");
         var ignored = facts.Members.Count > 0 ? Own.Concat(OfBootstrap) : Own;
         foreach (var key in facts.Diagnostics.SelectMany(e => e.Settings).Select(s => s.Name).Distinct().Except(ignored))
         {

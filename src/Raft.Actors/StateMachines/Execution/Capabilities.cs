@@ -34,6 +34,15 @@ internal sealed record Capabilities
 
     public LeadingCapability? Leading { get; init; }
 
+    /// <summary>
+    /// Returns whether a follower answers a query as the leader would. Without it, all qualify unless queries can wait. It runs
+    /// on the node's thread, so it must not read the state.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, bool>? IsForAnyReplica { get; init; }
+
+    /// <summary>Tells which commands a query need not wait for. Without it, each command may affect each query.</summary>
+    public ReadScopes? Scopes { get; init; }
+
     public VersionCapability? Versions { get; init; }
 
     /// <summary>Captures the state to compare it with other replicas; returns null while they may rightly differ.</summary>

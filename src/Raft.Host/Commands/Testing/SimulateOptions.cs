@@ -64,6 +64,9 @@ internal sealed class SimulateOptions
     private readonly Option<bool> _connections =
         new("--connections") { Description = "Send messages as frames through connections, which fill up and break." };
 
+    private readonly Option<bool> _readLeases =
+        new("--read-leases") { Description = "Give all or most nodes raft.lease-reads = all." };
+
     private readonly Option<string?> _folder = new("--out")
     {
         Description = $"Folder for the pages that show failed runs, created on demand. Default: {SimulatePlan.DefaultFolder}.",
@@ -86,7 +89,7 @@ internal sealed class SimulateOptions
         Option[] options =
         [
             _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _search, _clients, _workload, _adversary, _stateStores,
-            _connections, _folder, _parallel, Json, Stop,
+            _connections, _readLeases, _folder, _parallel, Json, Stop,
         ];
         foreach (var option in options) command.Add(option);
     }
@@ -106,6 +109,7 @@ internal sealed class SimulateOptions
             HasAdversary = parsed.GetValue(_adversary),
             HasStateStores = parsed.GetValue(_stateStores),
             HasConnections = parsed.GetValue(_connections),
+            HasReadLeases = parsed.GetValue(_readLeases),
             Nodes = Read(_nodes, text => Number(text, 1, SimulationOptions.MaxNodes)),
             Groups = Read(_groups, text => Number(text, 1, SimulationOptions.MaxGroups)),
             BootstrapExpect = Read(_bootstrap, text => Number(text, 0, SimulationOptions.MaxNodes)),
@@ -132,7 +136,7 @@ internal sealed class SimulateOptions
             + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
             + (Typed(_search) == SimulatePlan.Uniform ? "" : $" --search {Typed(_search)}")
             + (options.HasAdversary ? " --adversary" : "") + (options.HasStateStores ? " --state-stores" : "")
-            + (options.HasConnections ? " --connections" : ""));
+            + (options.HasConnections ? " --connections" : "") + (options.HasReadLeases ? " --read-leases" : ""));
     }
 
     private static Func<Workload> WorkloadOf(string name, SimulationOptions standard)

@@ -29,6 +29,8 @@ internal sealed class CampaignsInTime() : Check("campaigns in time", "Raft §5.2
             return;
         }
 
+        if (!change.IsSameIncarnation && after.Term > Term.Zero) waiting.RestartedAt = cluster.Now;
+
         // A node that was paused may handle its timeout before it learns that its write has ended.
         if (before.IsWriting && !after.IsWriting && waiting.IsStalled(cluster)) waiting.Since = cluster.Now;
         if (after.IsWriting) waiting.WritesSince ??= cluster.Now;
@@ -104,6 +106,10 @@ internal sealed class CampaignsInTime() : Check("campaigns in time", "Raft §5.2
         var longest = cluster.Settings.ElectionTimeoutMax;
         if (node.Preference == LeadershipPreference.Avoid || node.MayAvoidLeading || node.AwaitedFormat)
             longest += cluster.Settings.ElectionTimeoutMax;
+
+        // A restarted node with a short timeout first waits for the longest read lease.
+        var extra = ReadLeaseLimit.Longest - cluster.Settings.ElectionTimeoutMin;
+        if (extra > TimeSpan.Zero && waiting.Since - waiting.RestartedAt < extra / waiting.SlowestRate) longest += extra;
         var most = longest / waiting.SlowestRate;
         if (asked - waiting.Since > most + Tolerance)
             throw Violated(
@@ -119,6 +125,8 @@ internal sealed class CampaignsInTime() : Check("campaigns in time", "Raft §5.2
         private const double FastestRate = 1.1;
 
         public TimeSpan Since { get; set; }
+
+        public TimeSpan? RestartedAt { get; set; }
 
         public double SlowestRate { get; set; } = 1;
 

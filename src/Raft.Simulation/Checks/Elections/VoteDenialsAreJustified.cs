@@ -35,6 +35,7 @@ internal sealed class VoteDenialsAreJustified()
         var state = change.After;
         var voter = _voters[change.Node];
         voter.SlowestRate = Math.Min(voter.SlowestRate, change.Node.ClockRate);
+        if (!change.IsSameIncarnation && state.Term > Term.Zero) voter.RestartedAt = cluster.Now;
         if (!change.IsSameIncarnation || change.Before.Leader is not null || state.Leader is not null)
             voter.KnewUntil = cluster.Now;
         if (voter.Asked.Count == 0) return;
@@ -83,6 +84,7 @@ internal sealed class VoteDenialsAreJustified()
     {
         Examine();
         if (node.State.Leader is not null) return;
+        if (asked.At - voter.RestartedAt <= (ReadLeaseLimit.Longest / voter.SlowestRate) + Tolerance) return;
         var most = cluster.Settings.ElectionTimeoutMin / voter.SlowestRate;
         if (asked.At - voter.KnewUntil > most + Tolerance)
             throw Violated(
@@ -101,6 +103,9 @@ internal sealed class VoteDenialsAreJustified()
 
         /// <summary>When the voter last knew a leader, or started.</summary>
         public TimeSpan KnewUntil { get; set; }
+
+        /// <summary>When it last started with a term; then it also waits for the longest read lease.</summary>
+        public TimeSpan? RestartedAt { get; set; }
     }
 
     /// <param name="Rpc">The request.</param>

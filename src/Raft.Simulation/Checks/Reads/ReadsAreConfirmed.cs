@@ -6,8 +6,8 @@ namespace Raft.Simulation.Checks.Reads;
 /// A node that answers a query has confirmed that it may (Raft ยง8, dissertation ยง6.4). A leader has committed an entry of its
 /// own term, and a majority answered a round of heartbeats that began after the query arrived; or the leader has a lease from
 /// such a round and has asked no node to take over in this term (ยง6.4.1). A follower has applied up to the index that a leader,
-/// confirmed in this way, granted it. An answer without confirmation may be right by chance, so <see cref="ReadsAreFresh"/>
-/// seldom detects it.
+/// confirmed in this way, granted it, or up to that of a read lease. An answer without confirmation may be right by chance, so
+/// <see cref="ReadsAreFresh"/> seldom detects it.
 /// </summary>
 internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ยง8, dissertation ยง6.4, ยง6.4.1, hazards 12 and 13")
 {
@@ -36,7 +36,10 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
         if (request.Consistency == ReadConsistency.Stale) return;
         _memories[node].Observe(node);
         foreach (var query in request.Queries)
-            _asked.TryAdd((node.Id, client, query.RequestId), (request.Consistency, cluster.Now));
+        {
+            var consistency = query.HasAlternative ? ReadConsistency.Follower : request.Consistency;
+            _asked.TryAdd((node.Id, client, query.RequestId), (consistency, cluster.Now));
+        }
     }
 
     /// <inheritdoc/>
@@ -74,6 +77,9 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
         _justGranted.Clear();
         var memory = _memories[receiver];
         memory.Observe(receiver);
+        if (rpc is ReadIndexGranted { Lease.Ticks: > 0 } lease
+            && _requested.TryGetValue((receiver.Id, rpc.Term, lease.ReadId), out var sentAt))
+            memory.TakeLease(lease.Index, sentAt, cluster.Settings.LessDrift(lease.Lease));
         if (rpc is ReadIndexGranted granted && _granted.TryGetValue((receiver.Id, rpc.Term, granted.ReadId), out var confirmed))
             memory.Take(granted.Index, confirmed);
         else if (_rounds.BeginOf(rpc) is { } begin)
@@ -89,7 +95,8 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
         var memory = _memories[node];
         memory.Observe(node);
         if (memory.ConfirmedSince(memory.Ready, cluster, node) >= asked.At) return;
-        if (asked.Consistency == ReadConsistency.Lease && HasLease(cluster, node, memory, asked.At)) return;
+        var mayUseLease = asked.Consistency == ReadConsistency.Lease || node.HasReadLeases;
+        if (mayUseLease && HasLease(cluster, node, memory, asked.At)) return;
         if (asked.Consistency == ReadConsistency.Follower && memory.IsGranted(answered.AppliedIndex, asked.At)) return;
         throw Violated(
             $"request {reply.RequestId} of {client} reached {node} at {asked.At}, and no majority has confirmed since that "
@@ -134,6 +141,7 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
 
         private readonly Dictionary<NodeId, TimeSpan> _answered = [];
         private readonly Queue<(LogIndex Index, TimeSpan Confirmed)> _grants = new();
+        private readonly Queue<(LogIndex Index, TimeSpan From, TimeSpan Time)> _leases = new();
         private readonly Dictionary<NodeId, TimeSpan> _keeping = [];
         private Term _term;
         private TimeSpan _confirmed = Never;
@@ -173,6 +181,12 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
             if (_grants.Count > MaxGrants) _grants.Dequeue();
         }
 
+        public void TakeLease(LogIndex index, TimeSpan from, TimeSpan time)
+        {
+            _leases.Enqueue((index, from, time));
+            if (_leases.Count > MaxGrants) _leases.Dequeue();
+        }
+
         /// <summary>
         /// When the newest round of this term that a quorum, which includes the leader, answered began; long ago if there is
         /// none. For a lease, only nodes count that wait at least as long as the leader assumes before they elect another one.
@@ -203,7 +217,7 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft ย
                 if (confirmed >= at && index <= applied) return true;
             }
 
-            return false;
+            return _leases.Any(lease => lease.Index <= applied && at < lease.From + (lease.Time / SlowestRate) + Tolerance);
         }
     }
 }

@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Benchmarks.Typed;
 using Raft.Hosting;
@@ -9,9 +11,14 @@ using Raft.ReplicatedActors.Typed;
 namespace Raft.Benchmarks.Calls;
 
 /// <summary>The README's program, with its default settings.</summary>
-internal sealed class ActorService(IActorClient client) : ICalledService
+internal sealed class ActorService(IActorClient client, ActorSystem system) : ICalledService
 {
     public const string Name = "Raft.Akka";
+
+    /// <summary>The same program with <c>raft.lease-reads = all</c>.</summary>
+    public const string WithLeases = "with leases";
+
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
     public static async Task<ICalledService> StartAsync(
         WebApplicationBuilder builder, int number, int nodes, int firstPort, string data)
@@ -26,8 +33,11 @@ internal sealed class ActorService(IActorClient client) : ICalledService
             actors => actors.Add<Tally>().Add<BankCustomer>().PlaceBy<BankCustomer>(_ => "bank")));
         var app = builder.Build();
         await app.StartAsync();
-        return new ActorService(app.Services.GetRequiredService<IActorClient>());
+        return new ActorService(app.Services.GetRequiredService<IActorClient>(), app.Services.GetRequiredService<ActorSystem>());
     }
+
+    public async Task<bool> LeadsAsync() =>
+        (await RaftGroups.Get(system).GetGroup("actors-0").GetStatusAsync(StatusTimeout)).Role == RaftRole.Leader;
 
     public Task AddAsync(string name) => TallyOf(name).Add(1);
 

@@ -9,6 +9,10 @@ namespace Raft.Benchmarks.Calls;
 internal sealed class CallsCluster(string name, IEnumerable<WorkerProcess> workers, CallWorkload[] workloads)
     : WorkerCluster(name, workers), IBenchmarkedCluster
 {
+    private static readonly TimeSpan Troubled = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Standstill = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+
     private bool HasBank => workloads.Any(workload => workload.UsesBank);
 
     /// <summary>Returns what starts the processes with new data, and creates the actors.</summary>
@@ -41,6 +45,42 @@ internal sealed class CallsCluster(string name, IEnumerable<WorkerProcess> worke
         var total = (await Workers[0].AskAsync(CallsNode.Total, [], cancellationToken))[0];
         report.Note($"{Name}: the customers have {total:#,0}; {paidIn:#,0} was paid in, and {inDoubt:#,0} is in doubt");
         if (Math.Abs(total - paidIn) > inDoubt) throw new InvalidOperationException($"{Name}: money was lost or made.");
+    }
+
+    /// <summary>
+    /// Measures how writes suffer from a follower that reads: first from one that keeps standing still for less than an election
+    /// timeout, and then from the other one, which is killed.
+    /// </summary>
+    public async Task MeasurePausesAsync(Report report, CancellationToken cancellationToken)
+    {
+        var leads = await AskAllAsync(CallsNode.Leads, _ => [], cancellationToken);
+        var (leader, followers) = (Workers.Where((_, i) => leads[i] is [1]).Single(), Workers.Where((_, i) => leads[i] is [0]));
+        var (slow, killed) = (followers.First(), followers.Last());
+        await TroubleAsync("slow", slow, async () =>
+        {
+            for (var left = Troubled / 2; left > TimeSpan.Zero; left -= Standstill + Moment)
+            {
+                await ChildProcess.SendAsync(slow.Id, "STOP");
+                await Task.Delay(Standstill, CancellationToken.None);
+                await ChildProcess.SendAsync(slow.Id, "CONT");
+                await Task.Delay(Moment, cancellationToken);
+            }
+        });
+        await TroubleAsync("killed", killed, () => KillAsync(killed));
+
+        async Task TroubleAsync(string how, WorkerProcess holder, Func<Task> trouble)
+        {
+            var milliseconds = (int)Troubled.TotalMilliseconds;
+            var reads = Array.FindIndex(CallWorkload.All, workload => workload.Name == Load.Reads);
+            var reading = holder.AskAsync(CallsNode.Call, [1, milliseconds, reads], cancellationToken);
+            var writing = leader.AskAsync(CallsNode.Pauses, [milliseconds], cancellationToken);
+            await Task.Delay(Troubled / 4, cancellationToken);
+            await trouble();
+            var writes = await writing;
+            await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var (longest, limit) = (TimeSpan.FromTicks(writes[0]).TotalMilliseconds, CallsNode.Delayed.TotalMilliseconds);
+            report.Note($"{Name}: a {how} holder: the longest write took {longest:0} ms; {writes[1]} took over {limit} ms");
+        }
     }
 
     async Task<LoadResult> IBenchmarkedCluster.RunAsync(Load load, TimeSpan time, CancellationToken cancellationToken)

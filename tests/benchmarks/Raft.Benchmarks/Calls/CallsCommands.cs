@@ -17,13 +17,17 @@ internal static class CallsCommands
         var roundTrip = NumberOption.Create(
             "--round-trip", "Milliseconds added to each round trip, in a new network namespace; needs root and ip.", 0, 0, 20);
         var alone = new Option<bool>("--alone") { Description = "Leave out Orleans." };
+        var leases = new Option<bool>("--leases")
+        {
+            Description = "Add this build with raft.lease-reads = all, and end with a slow and a killed holder of a lease.",
+        };
         var command = new Command(
             "calls",
             "Queries, calls between actors and SmallBank on three processes of the README's program, and on three silos of "
             + "Orleans with PostgreSQL, which must be installed. All data is in the temporary folder, which must be on a disk. "
             + "Several builds are compared with each other instead of with Orleans.")
         {
-            workloads, callers, roundTrip, alone, builds, NetworkNamespace.Entered,
+            workloads, callers, roundTrip, alone, leases, builds, NetworkNamespace.Entered,
         };
         return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 120, Path.GetTempPath(), Rounds);
 
@@ -42,6 +46,7 @@ internal static class CallsCommands
             var chosen = parsed.GetValue(workloads)!;
             var systems = parsed.GetValue(builds)!.Select(build => (ActorService.Name, Build: build)).ToList();
             if (systems.Count == 1 && !parsed.GetValue(alone)) systems.Insert(0, (GrainService.Name, Build.Own));
+            if (parsed.GetValue(leases)) systems.Add((ActorService.WithLeases, Build.Own));
             await Comparison(options, [.. chosen.SelectMany(workload => Load.Of(workload.Name, parsed.GetValue(callers)!))])
                 .RunAsync([.. systems.Select(one => CallsCluster.Of(one.Name, one.Build, ServiceHost.Count, chosen))], token);
         }
@@ -67,6 +72,8 @@ internal static class CallsCommands
         AtTheEnd = async (clusters, report, token) =>
         {
             foreach (var cluster in clusters) await cluster.CheckMoneyAsync(report, token);
+            foreach (var cluster in clusters.Where(one => one.Name == ActorService.WithLeases))
+                await cluster.MeasurePausesAsync(report, token);
         },
     };
 

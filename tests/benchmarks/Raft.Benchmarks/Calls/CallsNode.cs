@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
 using Raft.Benchmarks.Processes;
@@ -22,6 +23,17 @@ internal sealed class CallsNode(ICalledService service)
     /// <summary>The orders to say what this process has paid in and has in doubt, and what all customers have.</summary>
     public const string Paid = "paid", Total = "total";
 
+    /// <summary>The order to say whether this process leads: 1 or 0.</summary>
+    public const string Leads = "leads";
+
+    /// <summary>
+    /// The order to write for some milliseconds. The answer has the longest write in ticks, and the number of those that took
+    /// <see cref="Delayed"/> or longer.
+    /// </summary>
+    public const string Pauses = "pauses";
+
+    public static readonly TimeSpan Delayed = TimeSpan.FromMilliseconds(100);
+
     private const int Creators = 32;
 
     private readonly SmallBank _bank = new(service);
@@ -37,6 +49,7 @@ internal sealed class CallsNode(ICalledService service)
             var builder = WebApplication.CreateBuilder(
                 new WebApplicationOptions { Args = ["--urls=http://127.0.0.1:0"], ContentRootPath = AppContext.BaseDirectory });
             builder.Logging.SetMinimumLevel(LogLevel.Error);
+            if (parsed.GetValue(system) == ActorService.WithLeases) builder.Configuration["Raft:LeaseReads"] = "all";
             Func<WebApplicationBuilder, int, int, int, string, Task<ICalledService>> start =
                 parsed.GetValue(system) == GrainService.Name ? GrainService.StartAsync : ActorService.StartAsync;
             var node = new CallsNode(await start(
@@ -51,6 +64,8 @@ internal sealed class CallsNode(ICalledService service)
         Fill => await FillAsync(numbers[0], numbers[1]),
         Call => Worker.AnswerOf(await LoadGenerator.RunAsync(
             numbers[0], TimeSpan.FromMilliseconds(numbers[1]), (caller, _) => CallAsync(CallWorkload.All[numbers[2]], caller))),
+        Leads => [await ((ActorService)service).LeadsAsync() ? 1 : 0],
+        Pauses => await PausesAsync(TimeSpan.FromMilliseconds(numbers[0])),
         Paid => [_bank.PaidIn, _bank.InDoubt],
         Total => [await _bank.TotalAsync()],
         _ => throw Worker.NoOrder(order),
@@ -62,6 +77,19 @@ internal sealed class CallsNode(ICalledService service)
         var call = workload.Call(service, _bank, caller);
         if (call.IsCompleted) await Task.Yield();
         await call;
+    }
+
+    private async Task<long[]> PausesAsync(TimeSpan time)
+    {
+        var writes = new List<TimeSpan>();
+        for (var all = Stopwatch.StartNew(); all.Elapsed < time;)
+        {
+            var begun = all.Elapsed;
+            await service.AddAsync(TallyNames.Of(writes.Count % TallyNames.Count));
+            writes.Add(all.Elapsed - begun);
+        }
+
+        return [writes.Max().Ticks, writes.Count(write => write >= Delayed)];
     }
 
     private async Task<long[]> FillAsync(int counters, int customers)

@@ -54,6 +54,9 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     /// <summary>Whether the state of <c>raft node</c> is in a state store, however small it is.</summary>
     public bool HasStores { get; init; }
 
+    /// <summary>Whether <c>raft node</c> has <c>raft.lease-reads = all</c>.</summary>
+    public bool HasReadLeases { get; init; }
+
     /// <summary>Returns the data folder of a node.</summary>
     public string DataOf(int node) => Path.Combine(Disk?.Folder ?? folder, NameOf(node));
 
@@ -104,6 +107,24 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
         {
             if (Stopwatch.GetElapsedTime(begun) > patience)
                 throw new TimeoutException($"{NameOf(node)} did not print '{part}' within {patience.TotalSeconds} s.");
+            await Task.Delay(PollInterval, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until a node answers a further read by its lease.</summary>
+    /// <exception cref="TimeoutException">It did not in time.</exception>
+    public async Task WaitForLeasedReadAsync(int node, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        async Task<string> CountsAsync() => string.Concat(
+            (await http.GetStringAsync($"{UrlOf(node)}/metrics", cancellationToken)).Split('\n')
+            .Where(line => line.StartsWith("raft_reads_leased_total", StringComparison.Ordinal))
+            .Select(line => line[line.LastIndexOf('}')..].Split(' ')[1] + " "));
+
+        var (begun, before) = (Stopwatch.GetTimestamp(), await CountsAsync());
+        while (await CountsAsync() == before)
+        {
+            if (Stopwatch.GetElapsedTime(begun) > patience)
+                throw new TimeoutException($"{NameOf(node)} answered no read by a lease within {patience.TotalSeconds} s.");
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
@@ -162,6 +183,7 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
             ["RAFT_HTTPS"] = "0",
             ["RAFT_REQUIRE_TOKENS"] = "0",
             ["RAFT_INSECURE"] = "1",
+            ["RAFT_LEASE_READS"] = HasReadLeases ? "all" : "off",
             ["RAFT_REMOTE"] = $"{FaultNetwork.AddressOf(node)}:4053",
         },
         network.EnterNode(node));

@@ -19,6 +19,9 @@ internal sealed record Fault(string Name, int Elections, Func<Scene, Task> Strik
     /// <summary>Whether the state is in state stores from the first write on.</summary>
     public bool NeedsStores { get; init; }
 
+    /// <summary>Whether the nodes have <c>raft.lease-reads = all</c>.</summary>
+    public bool NeedsReadLeases { get; init; }
+
     /// <summary>Whether it strikes the lighthouse.</summary>
     public bool NeedsLighthouse { get; init; }
 

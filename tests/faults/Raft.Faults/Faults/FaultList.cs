@@ -12,6 +12,7 @@ internal static class FaultList
         new("sigkill-leader", 1, ProcessFaults.KillLeaderAsync),
         new("sigkill-all", 1, ProcessFaults.KillAllAsync),
         new("pause-leader", 1, ProcessFaults.PauseLeaderAsync),
+        new("pause-holders", 1, ProcessFaults.PauseHoldersAsync) { Members = 3, NeedsReadLeases = true },
         new("paused-start", 0, ProcessFaults.PausedStartAsync),
         new("partition-leader", 1, NetworkFaults.PartitionLeaderAsync),
         new("deaf-leader", 1, NetworkFaults.DeafLeaderAsync),

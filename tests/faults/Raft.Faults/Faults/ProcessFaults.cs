@@ -8,6 +8,7 @@ internal static class ProcessFaults
     private const double DownSeconds = 2;
     private const double PauseSeconds = 5;
     private const double ShortPauseSeconds = 3;
+    private const double BeyondLeaseSeconds = 1.5;
     private const double ShortGapSeconds = 0.1;
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(30);
 
@@ -31,6 +32,23 @@ internal static class ProcessFaults
         await ChildProcess.SendAsync(process, "STOP");
         await scene.HoldAsync(PauseSeconds);
         await ChildProcess.SendAsync(process, "CONT");
+    }
+
+    /// <summary>
+    /// Each node is paused beyond its read lease, the leader last, and then finds reads that began after later writes. A follower
+    /// that has delayed a write gets no lease for some seconds, so each pause waits until its node answers by a lease.
+    /// </summary>
+    public static async Task PauseHoldersAsync(Scene scene)
+    {
+        foreach (var node in scene.Followers.Append(scene.Leader))
+        {
+            await scene.Cluster.WaitForLeasedReadAsync(node, CatchUp, scene.Cancellation);
+            var process = scene.Cluster.ProcessOf(node);
+            await ChildProcess.SendAsync(process, "STOP");
+            await scene.HoldAsync(BeyondLeaseSeconds);
+            await ChildProcess.SendAsync(process, "CONT");
+            await scene.HoldAsync(BeyondLeaseSeconds);
+        }
     }
 
     /// <summary>

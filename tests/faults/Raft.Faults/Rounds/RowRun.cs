@@ -27,6 +27,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
         if (fault.WhyNot() is { } reason) return new Row(fault, reason);
         if (fault.NeedsLighthouse && service is not null) return new Row(fault, "the service has no lighthouse");
         if (fault.NeedsStores && service is not null) return new Row(fault, "the service's state is too small for a store");
+        if (fault.NeedsReadLeases && service is not null) return new Row(fault, "the service has no read leases");
         var row = new Row(fault);
         for (var done = 0; done < rounds && !cancellationToken.IsCancellationRequested;)
             done += await RunOnOneClusterAsync(row, done, rounds, cancellationToken);
@@ -44,6 +45,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
             Disk = disk,
             ServiceProgram = service,
             HasStores = row.Fault.NeedsStores,
+            HasReadLeases = row.Fault.NeedsReadLeases,
         };
         var here = new List<Round>();
         try

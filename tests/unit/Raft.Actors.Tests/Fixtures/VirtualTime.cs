@@ -16,7 +16,10 @@ internal sealed class VirtualTime : TestScheduler, ITimeProvider
     public VirtualTime(Config config, ILoggingAdapter log)
         : base(config, log) => _start = Now;
 
-    DateTimeOffset ITimeProvider.Now => Now;
+    /// <summary>How long the machine was suspended, which only the wall clock shows.</summary>
+    public TimeSpan Suspended { get; set; }
+
+    DateTimeOffset ITimeProvider.Now => Now + Suspended;
 
     TimeSpan ITimeProvider.MonotonicClock => Now - _start;
 

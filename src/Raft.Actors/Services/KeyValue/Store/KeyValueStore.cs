@@ -67,6 +67,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         Versions = new(StoreVersions.Latest, () => _version, WishOf, StoreVersions.Mark),
         Leading = new(Lead, StoreLeaderTasks.Answers, new LeaseCounts(_leases, _keys), GrantsLease),
         Waiting = new((query, pending) => _leaderTasks!.TryBegin(ParseQuery(query), pending)) { MayWait = MayWait },
+        IsForAnyReplica = query => !StoreLeaderTasks.Answers(query.Span),
         ReadLimits = _ =>
             IsOfProgram || _access.TokenCount > 0 ? [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)] : [],
     };

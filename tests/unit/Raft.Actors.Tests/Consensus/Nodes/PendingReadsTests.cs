@@ -113,7 +113,7 @@ public sealed class PendingReadsTests
         var confirmed = reads.DrainConfirmed(1)!;
 
         Assert.Equal(new LogIndex(12), confirmed.Index);
-        Assert.Equal([KeyValuePair.Create(new NodeId("n2"), 7L)], confirmed.Requests);
+        Assert.Equal([Request("n2", 7)], confirmed.Requests.Values);
         Assert.True(reads.IsRoundDue);
     }
 
@@ -124,7 +124,7 @@ public sealed class PendingReadsTests
         foreach (var id in new long[] { 7, 7, 8 }) reads.Add(Request("n2", id));
         BeginRound(reads);
 
-        Assert.Equal(8, Assert.Single(reads.DrainConfirmed(1)!.Requests).Value);
+        Assert.Equal(8, Assert.Single(reads.DrainConfirmed(1)!.Requests).Value.ReadId);
     }
 
     [Fact]

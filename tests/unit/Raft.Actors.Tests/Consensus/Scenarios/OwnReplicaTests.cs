@@ -32,4 +32,20 @@ public sealed class OwnReplicaTests : ClientScenario
         _ = client.QueryNearbyAsync(TextMachine.Bytes("s"), default);
         A.ExpectsQueries(ReadConsistency.Follower, "s");
     }
+
+    [Fact]
+    public void With_read_leases_all_go_there_and_one_that_needs_the_leader_takes_no_other_along()
+    {
+        var client = Client("raft { cluster-id = shop, lease-reads = all }");
+        _ = client.QueryAsync(TextMachine.Bytes("q"));
+        A.ExpectsQueries(ReadConsistency.Linearizable, "q");
+
+        A.Answers(id => new RequestRefused(id, "No.") { Code = RefusalCodes.ForLeader });
+        A.ExpectsSearch();
+        B.ExpectsSearch();
+        B.Leads(term: 1);
+        B.ExpectsQueries(ReadConsistency.Linearizable, "q");
+        _ = client.QueryAsync(TextMachine.Bytes("r"));
+        A.ExpectsQueries(ReadConsistency.Linearizable, "r");
+    }
 }

@@ -50,7 +50,7 @@ public sealed class ReferenceTests
     {
         var common = Setting.OfClient.Where(s => !s.IsClientsOwn).ToArray();
 
-        Assert.Equal(4, common.Length);
+        Assert.Equal(5, common.Length);
         Assert.All(common, setting =>
         {
             var other = Values.OtherThan(Values.Of(TestSettings.With(""))[setting.Key]);

@@ -27,6 +27,7 @@ internal static class Values
         double number => number / 2,
         TimeSpan time => time == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : time * 0.9,
         LeadershipPreference => LeadershipPreference.Avoid,
+        LeaseReads => LeaseReads.All,
         StateStoreMode => StateStoreMode.Cache,
         _ => throw new NotSupportedException($"Say here what another value than {value} is."),
     };

@@ -13,6 +13,10 @@ internal static partial class Samples
         var backup = status.Backup! with { Warning = "It is shared." };
         return
         [
+            earlier.OfType<RequestReadIndex>().First() with { Holder = 5 },
+            earlier.OfType<ReadIndexGranted>().First() with { Lease = Second / 4 },
+            new LeaseReceipt(Cluster, N2, Term7, Holder: 5, new LogIndex(300)) { Journal = Journal with { RecoveryNumber = 9 } },
+            new RevokeLease(Cluster, N1, Term7, Holder: 5) { Journal = Journal with { RecoveryNumber = 9 } },
             earlier.OfType<ClusterExists>().First() with { Addresses = [new(N1, "h:1")] },
             new RestoreContinued(new LogIndex(900), new Term(80)),
             new RestoreCompleted(IndexFloor: 300, TermFloor: 7) { Origin = new(history, Segment: 4, Date: 9) },

@@ -38,6 +38,7 @@ internal static class KeyTable
         BytesAttribute or ManyBytesAttribute or QuotaAttribute => "bytes",
         FractionAttribute => "fraction",
         FlagAttribute => "on or off",
+        LeaseReadsAttribute => "off, on or all",
         MembersAttribute or CommandsAttribute or NamesAttribute => "list",
         FolderAttribute => "path",
         LabelAttribute => "text",

@@ -62,6 +62,7 @@ internal static partial class OptionsFile
         ManyBytesAttribute or QuotaAttribute => "long",
         FractionAttribute => "double",
         FlagAttribute => "bool",
+        LeaseReadsAttribute => nameof(LeaseReads),
         NodeNameAttribute or ClusterNameAttribute or FolderAttribute or LabelAttribute or CommandsAttribute or NamesAttribute
             => "string",
         MembersAttribute => "string[]",
