@@ -43,7 +43,7 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
 
     /// <summary>
     /// Draws a timeout that started when the leader was last heard. At least the random part of it is left, so that nodes that
-    /// wake up together do not all campaign.
+    /// wake up together do not all campaign. While a lease may rest on this node, all of it is left.
     /// </summary>
     /// <param name="heardAt">When a signal of the leader's process last arrived; null if none has.</param>
     /// <param name="now">The current time.</param>
@@ -54,7 +54,7 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
         if (heardAt > _leaderHeardAt) _leaderHeardAt = heardAt.Value;
         var timeout = Start(now, preference);
         var silence = now - _leaderHeardAt;
-        _startedAt -= silence < min ? silence : min;
+        if (now >= _leasedUntil) _startedAt -= silence < min ? silence : min;
         return Left(now);
     }
 

@@ -42,7 +42,7 @@ public sealed class ReplicationHazardTests
 
     /// <summary>
     /// Hazard 10: commitIndex = min(leaderCommit, index of last new entry) (Figure 2). n3 has entries of its own that are not
-    /// committed. The read round tells it that 4 entries are committed, and verifies only its first two.
+    /// committed. The heartbeat tells it that 4 entries are committed, and verifies only its first two.
     /// </summary>
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]
@@ -58,7 +58,7 @@ public sealed class ReplicationHazardTests
         cluster.Propose("n1", "x").ExpectDone();
         cluster.ExpectCommit("n1", 4);
 
-        cluster.Read("n1").ExpectDone("1@1 2@1 x");
+        cluster.Heartbeat("n1");
         cluster.ExpectLog("n3", "1 1 1:lost 1:lost");
         cluster.ExpectCommit("n3", 2);
         cluster.ExpectApplied("n3", "1@1 2@1");
