@@ -30,7 +30,7 @@ internal sealed class Leadership
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
     /// <param name="handlers">The handlers of the node.</param>
-    /// <param name="onDurable">Called when an append is on the leader's own disk.</param>
+    /// <param name="onDurable">Commits what it can: an append is on the leader's own disk, or a receipt has come.</param>
     public Leadership(LeaderState leader, ProposalQueue proposals, NodeHandlers handlers, Action<Leadership> onDurable)
     {
         var (node, state, journal, send, _, machine, _) = handlers.Parts;
@@ -45,7 +45,8 @@ internal sealed class Leadership
         Effects = new LeaderEffects(node, state, leader, Replicator, machine, transfer, Hibernation);
         Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.RecordTime);
         Lease = new LeaderLease(node, state, leader, Transfer);
-        Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
+        ReadLeases = new ReadLeaseGrants(node, state, leader, Lease, Transfer, () => onDurable(this));
+        Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease, ReadLeases);
         _gate = new FormatGate(node, state, leader, Replicator, machine, transfer, proposals, Hibernation.Interrupt);
         Decisions = machine.Decides ? new CommandRelay(node, state.Cluster, leader, proposals, machine, transfer, _gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
@@ -74,6 +75,8 @@ internal sealed class Leadership
 
     public LeaderLease Lease { get; }
 
+    public ReadLeaseGrants ReadLeases { get; }
+
     public SnapshotSender Snapshots { get; }
 
     public MemberChanges Changes { get; }
@@ -100,6 +103,7 @@ internal sealed class Leadership
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
+            case ReadRoundSlow: Reads.Sender.OnSlow(); return true;
             case TimeRecordDue: Effects.OnTimeRecordDue(); return true;
             case TakeEffects take: Effects.OnTakeEffects(take); return true;
             case GetStatus: _node.Sender.Tell(_handlers.Inspector.LeaderStatus(State)); return true;
@@ -111,7 +115,7 @@ internal sealed class Leadership
                 return false;
             case BootstrapPresence presence: _handlers.Names.WarnIfDuplicate(State, presence.From.Node); return false;
             case RequestPreVote request: _handlers.Names.WarnIfDuplicate(State, request.From); return false;
-            default: return false;
+            default: return ReadLeases.Receive(message);
         }
     }
 
@@ -138,6 +142,8 @@ internal sealed class Leadership
         if (_node.Telemetry.Gauges is { AreRead: true } gauges)
             gauges.Leader = State.Reading(
                 Proposals.UnappliedProposals, Reads.Count, _state.Log.LastIndex, _state.CommitIndex, _node.Now);
+        ReadLeases.OnHeartbeat();
+        Transfer.RevokeReadLeases();
         Transfer.PursueTransfer();
         _handlers.Signed?.ShareHeads();
         Transfer.TransferToPreferred();
@@ -152,6 +158,8 @@ internal sealed class Leadership
     public void End(Leaving leaving)
     {
         Replicator.StopHeartbeatTimer();
+        Reads.Sender.End();
+        ReadLeases.End();
         _node.Telemetry.Limits.Remove(this);
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);

@@ -11,10 +11,12 @@ namespace Raft.Actors.Reads;
 /// <summary>How a leader answers reads without writing to the log (Raft §8, dissertation §6.4, docs/design/reads.md).</summary>
 internal sealed class LeaderReads(
     NodeContext node, IRaftState state, LeaderState leader, IHeartbeats heartbeats, StateMachineLink machine, QueryIntake intake,
-    LeaderLease lease)
+    LeaderLease lease, ReadLeaseGrants leases)
 {
     private readonly PendingReads _reads = new(node.Settings.MaxPendingReads);
     private readonly PendingRefusals _refusals = new();
+
+    public ReadRoundSender Sender { get; } = new(node, leader, heartbeats);
 
     /// <summary>The number of queries that wait for a round.</summary>
     public int Count => _reads.Count;
@@ -28,10 +30,12 @@ internal sealed class LeaderReads(
 
     /// <summary>
     /// Linearizable reads (Raft §8, dissertation §6.4): no read appends to the log. One heartbeat round for all waiting reads
-    /// confirms that this node still leads; then the state machine answers.
+    /// confirms that this node still leads; then the state machine answers. With read leases, the lease confirms it.
     /// </summary>
     public void OnClientQuery(ClientQuery query)
     {
+        if (lease.ReadableUntil is not null) query = intake.AnswerByLease(query, machine.NeedsRound, isAllRecent: true);
+        if (query.Queries.Count == 0) return;
         intake.Accept(query, _reads.TryAdd);
         BeginReadRound();
     }
@@ -39,7 +43,7 @@ internal sealed class LeaderReads(
     public void OnLeaseQuery(ClientQuery query)
     {
         if (!node.Settings.AreLeaseReadsOn) RefuseLease(query);
-        else if (lease.IsHeld) intake.AnswerNow(query);
+        else if (!node.Settings.HasReadLeases && lease.IsHeld) intake.AnswerNow(query, isLeased: true);
         else OnClientQuery(query);
     }
 
@@ -47,9 +51,7 @@ internal sealed class LeaderReads(
     {
         if (leader.Followers.TryGetValue(request.From, out var follower) && Confirms(request, follower))
         {
-            if (follower.ToldCommit < state.CommitIndex) heartbeats.SendHeartbeat(request.From, follower);
-            follower.ToldCommit = state.CommitIndex;
-            Grant(request.From, request.ReadId, state.CommitIndex);
+            Grant(request, state.CommitIndex);
             return;
         }
 
@@ -76,23 +78,14 @@ internal sealed class LeaderReads(
     /// <summary>So many proposals are committed, for which refusals may have waited.</summary>
     public void OnCommitted(int proposals) => _refusals.OnCommitted(proposals);
 
-    /// <summary>
-    /// A leader does not know the commit index before an entry of its own term is committed (Raft §8). A follower that is many
-    /// rounds behind gets only the regular heartbeats, so that messages to an unreachable node don't pile up. The heartbeat
-    /// under way doesn't count, or reads would wait for the next one.
-    /// </summary>
+    /// <summary>A leader does not know the commit index before an entry of its own term is committed (Raft §8).</summary>
     public void BeginReadRound()
     {
         ReadRefusals();
         if (state.CommitIndex < leader.FirstIndexOfTerm || !_reads.IsRoundDue) return;
         leader.BeginRound(node.Now);
         _reads.BeginRound(leader.Rounds.Newest, state.CommitIndex);
-        foreach (var (id, progress) in leader.Followers)
-        {
-            var unanswered = leader.Rounds.Newest - progress.Round;
-            if (unanswered <= node.Settings.MaxInflightAppends + 1) heartbeats.SendHeartbeat(id, progress);
-        }
-
+        Sender.Send();
         ConfirmRounds();
     }
 
@@ -106,6 +99,7 @@ internal sealed class LeaderReads(
     {
         var round = leader.MajorityRound();
         leader.Rounds.Confirm(round);
+        Sender.OnConfirmed(round);
         lease.Confirm();
         AnswerConfirmed(round);
     }
@@ -118,7 +112,7 @@ internal sealed class LeaderReads(
     {
         if (_reads.DrainConfirmed(round) is not { } confirmed) return;
         foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads], leader.Term);
-        foreach (var (follower, readId) in confirmed.Requests) Grant(follower, readId, confirmed.Index);
+        foreach (var request in confirmed.Requests.Values) Grant(request, confirmed.Index);
         BeginReadRound();
     }
 
@@ -129,8 +123,23 @@ internal sealed class LeaderReads(
     private bool Confirms(RequestReadIndex request, Progress follower) => state.CommitIndex >= leader.FirstIndexOfTerm
         && leader.IsQuorumWith(follower) && state.Members.Counts(request) && state.Members.RemembersAll(request);
 
-    private void Grant(NodeId follower, long readId, LogIndex index) =>
-        node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, index));
+    /// <summary>
+    /// A heartbeat goes ahead if the follower has not been told that the index is committed. A lease also serves later reads, so
+    /// its index includes what was committed during the round, without the holder's receipt.
+    /// </summary>
+    private void Grant(RequestReadIndex request, LogIndex index)
+    {
+        var (follower, time) = (request.From, leases.Grant(request));
+        if (time > TimeSpan.Zero) index = state.CommitIndex;
+        if (leader.Followers.TryGetValue(follower, out var progress) && progress.ToldCommit < index)
+        {
+            heartbeats.SendHeartbeat(follower, progress);
+            progress.ToldCommit = state.CommitIndex;
+        }
+
+        node.Peers[follower].Tell(
+            new ReadIndexGranted(state.Cluster, node.Id, state.Term, request.ReadId, index) { Lease = time });
+    }
 
     private void ReadRefusals()
     {
