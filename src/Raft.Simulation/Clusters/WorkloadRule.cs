@@ -20,6 +20,12 @@ internal sealed class WorkloadRule(string name, SimulatedGroup group, string sou
         return condition;
     }
 
+    /// <summary>Counts one evaluation of the property, and ends the run after this step unless it holds.</summary>
+    public void Require(bool condition, string fact, string contradiction)
+    {
+        if (!Holds(condition)) Violated(fact, contradiction);
+    }
+
     /// <summary>Ends the run after this step.</summary>
     public void Violated(string fact, string contradiction) =>
         group.Observer.Found(new Violation(name, source, fact, contradiction));

@@ -151,6 +151,7 @@ internal sealed class SimulateOptions
             ("backups", () => Payments.Simulation.ToOptions().Workload),
             ("archive", () => Payments.Archived.ToOptions().Workload),
             ("transactions", () => Sheets.Simulation.ToOptions().Workload),
+            ("workflows", () => Trips.Simulation.ToOptions().Workload),
             ("catalog", () => CatalogWorkload.Create),
             ("everything", () => Accounts.Everything),
         ];

@@ -24,7 +24,7 @@ internal sealed class RestoredGroup : IDecidingLeader
 
     public Term Term { get; } = new(int.MaxValue);
 
-    public ClusterId Cluster { get; } = new("restored");
+    public ClusterId Cluster => _service.Cluster;
 
     /// <summary>Later than that of any run, as the log time of a restored group goes on.</summary>
     public TimeSpan LogTime => TimeSpan.FromMinutes(30) + _service.Now;

@@ -1,7 +1,9 @@
 using System.Buffers;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Effects;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
@@ -27,13 +29,16 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     private readonly ActorCatalog _catalog;
     private readonly ActorClient _client;
     private Task _deliveries = Task.CompletedTask;
+    private DateTimeOffset _began = DateTimeOffset.UnixEpoch;
     private long _posted;
     private bool _isRunning;
 
-    private RestoredService(ActorCatalog catalog, int groups)
+    private RestoredService(ActorCatalog catalog, int groups, RestoreOptions? options = null)
     {
+        Cluster = options is { IsDrill: true } ? new ClusterId("restored").AsDrill() : new ClusterId("restored");
         var retry = new SlotRetryOptions(RunTime, () => Now, (time, _) => PauseAsync(time));
         var services = new ServiceCollection().AddSingleton<TimeProvider>(new Time(this)).AddSingleton(new Market(FirstPrice));
+        options?.AddServices(services);
         (_client, var machines) = ActorRuntime.NewDetachedService(
             catalog, groups, services.BuildServiceProvider(), runner: this, Payer.TimeLimit,
             group => new RestoredClient(Groups![group], this), retry);
@@ -43,19 +48,28 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
 
     public RestoredGroup[] Groups { get; }
 
+    public ClusterId Cluster { get; }
+
     public TimeSpan Now { get; private set; }
 
-    public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch + Now;
+    public DateTimeOffset UtcNow => _began + Now;
 
     /// <summary>Restores the snapshots of a backup.</summary>
-    public static RestoredService Of(ActorCatalog catalog, SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
+    public static RestoredService Of(
+        ActorCatalog catalog, SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> snapshots, RestoreOptions? options = null)
     {
-        var (service, outboxes) = (new RestoredService(catalog, snapshots.Count), new List<(int Group, Effect Effect)>());
+        var (service, outboxes) = (new RestoredService(catalog, snapshots.Count, options), new List<(int Group, Effect Effect)>());
         foreach (var former in world.Groups)
         {
             var wrapped = new ObservedStateMachine(former, node: null, service.Groups[former.Number].Machine);
             new SnapshotReading((sessions, _) => outboxes.AddRange(sessions.Effects.Select(one => (former.Number, one))), wrapped)
                 .Read(snapshots[former.Number], isLast: true);
+        }
+
+        if (options is not null)
+        {
+            service._began = new DateTimeOffset(service.Groups.Max(group => group.Machine.Store.Date), TimeSpan.Zero);
+            options.OnRestored(service);
         }
 
         foreach (var (group, effect) in outboxes) service.Deliver(group, effect);
@@ -75,6 +89,16 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
         }
 
         return service.Start();
+    }
+
+    /// <summary>Lets a caller use the service, which then runs until it has finished again.</summary>
+    /// <returns>The caller's task.</returns>
+    public Task Call(Func<IActorClient, Task> caller)
+    {
+        var calls = Task.CompletedTask;
+        Reply(() => calls = caller(_client));
+        Finish();
+        return calls;
     }
 
     public void Post(Action action) => Schedule(TimeSpan.Zero, action);
@@ -121,10 +145,15 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     private RestoredService Start()
     {
         foreach (var group in Groups) group.Machine.BeginTerm(group);
+        Finish();
+        return this;
+    }
+
+    private void Finish()
+    {
         Settle(RunTime);
         if (_deliveries.Exception?.InnerException is { } failure)
             throw new InvalidOperationException($"A message failed after a restore: {failure.Message}", failure);
-        return this;
     }
 
     private Task PauseAsync(TimeSpan time)
@@ -135,7 +164,10 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     }
 
     /// <summary>Messages leave one after the other, so that none overtakes another of its lane.</summary>
-    private void Deliver(int group, Effect effect) => _deliveries = DeliverAsync(_deliveries, group, effect);
+    private void Deliver(int group, Effect effect)
+    {
+        if (!Cluster.IsDrill()) _deliveries = DeliverAsync(_deliveries, group, effect);
+    }
 
     private async Task DeliverAsync(Task previous, int group, Effect effect)
     {
@@ -172,3 +204,9 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
         }
     }
 }
+
+/// <summary>What a workload adds to a restore. The service's date then goes on from that of the backup.</summary>
+/// <param name="AddServices">Adds the services of its actors.</param>
+/// <param name="OnRestored">Sees the states of the backup, before anything runs.</param>
+/// <param name="IsDrill">Whether it is a drill, which delivers no effects.</param>
+internal sealed record RestoreOptions(Action<IServiceCollection> AddServices, Action<RestoredService> OnRestored, bool IsDrill);

@@ -34,7 +34,7 @@ internal sealed class ShelfWorkload(ActorProgram program) : ActorWorkload(progra
     private WorkloadRule _rows = null!;
     private WorkloadRule _copies = null!;
     private ShelfCallers _callers = null!;
-    private ShelfDeploys _deploys = null!;
+    private AlternatingBuilds _deploys = null!;
     private ShelfCopy _copy = null!;
     private Growth _growth = null!;
     private RestoredShelves? _restored;
@@ -67,7 +67,8 @@ internal sealed class ShelfWorkload(ActorProgram program) : ActorWorkload(progra
         _indexes = new WorkloadRule("indexes equal their recomputation", group, Source);
         _rows = new WorkloadRule("rows belong to their states", group, Source);
         _copies = new WorkloadRule("projections never go back", group, Source);
-        (_growth, _deploys) = (new Growth(group.World, firstGroups: 1), new ShelfDeploys(group.World));
+        _growth = new Growth(group.World, firstGroups: 1);
+        _deploys = new AlternatingBuilds(group.World, group.World.Random("deploys of shelves"));
         (_callers, var random) = (new ShelfCallers(group, _history), group.Random("copy of the shelves"));
         _copy = new ShelfCopy(random, tellsVersion: random.Chance(0.5)) { HasFaults = true, OnReplaced = OnProjected };
         _operator = new BackupOperator(group.World, _backups.Add).RunAsync();
@@ -82,8 +83,8 @@ internal sealed class ShelfWorkload(ActorProgram program) : ActorWorkload(progra
     /// <inheritdoc/>
     public override NamedActors ActorsOf(HostProcess process) => base.ActorsOf(process) with
     {
-        Catalog = _deploys.Of(process).Catalog,
-        Projections = _deploys.Of(process).Catalogs.Options.Projections,
+        Catalog = BuildOf(process).Catalog,
+        Projections = BuildOf(process).Catalogs.Options.Projections,
         MaxGroups = Group.World.Groups.Count,
         SplitAtBytes = 0,
         SplitAfter = TimeSpan.Zero,
@@ -145,6 +146,8 @@ internal sealed class ShelfWorkload(ActorProgram program) : ActorWorkload(progra
     private static bool IsIndexed(ActorStore store) => ShelfBuild.Rows.Indexes.All
         .All(index => store.Actors.Indexes.SeenBy(ShelfBuild.Kind, index.Id) == store.Actors.CountOf(ShelfBuild.Kind));
 
+    private ShelfBuild BuildOf(HostProcess process) => _deploys.IsFinal(process) ? ShelfBuild.Rows : ShelfBuild.Plain;
+
     private void Check(ActorStore store, string fact)
     {
         var shelves = new StoredShelves(store);
@@ -162,7 +165,7 @@ internal sealed class ShelfWorkload(ActorProgram program) : ActorWorkload(progra
     {
         Continue(random);
         if (_growth.AnyProcess() is not { } process) return;
-        if (Group.World.IsLoaded) _growth.Run(process, () => _callers.CallAsync(ProcessOf(process), _deploys.Of(process)));
+        if (Group.World.IsLoaded) _growth.Run(process, () => _callers.CallAsync(ProcessOf(process), BuildOf(process)));
         else if (_restored is not { Process.IsDead: false } && _backups.Count > 0 && IsProjected)
             _restored = new RestoredShelves(Group.World, _backups[(_backups.Count - 1) / 2], ProcessOf(process), _copy);
     });

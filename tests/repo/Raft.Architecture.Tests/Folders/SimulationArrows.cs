@@ -30,12 +30,13 @@ internal static class SimulationArrows
         ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Shelving", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Transacting", ["Engine", "Workloads", "Clusters", "Handlers"]),
+        ("Travelling", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
             "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing", "News",
-            "Shelving", "Archiving", "Transacting",
+            "Shelving", "Archiving", "Transacting", "Travelling",
         ]),
     ]) with
     {

@@ -1,10 +1,9 @@
-using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 
-namespace Raft.Simulation.Shelving;
+namespace Raft.Simulation.Clusters;
 
-/// <summary>Restarts one process after another with any build. When the faults end, all get the one with rows.</summary>
-internal sealed class ShelfDeploys
+/// <summary>Restarts one process after another with either of two builds. When the faults end, all get the final one.</summary>
+internal sealed class AlternatingBuilds
 {
     private const string Why = "deployment of another build";
 
@@ -13,25 +12,26 @@ internal sealed class ShelfDeploys
 
     private readonly SimulatedWorld _world;
     private readonly SeededRandom _random;
-    private readonly Dictionary<HostProcess, ShelfBuild> _running = [];
+    private readonly Dictionary<HostProcess, bool> _isFinal = [];
     private bool _alternates;
 
-    public ShelfDeploys(SimulatedWorld world)
+    public AlternatingBuilds(SimulatedWorld world, SeededRandom random)
     {
-        (_world, _random) = (world, world.Random("deploys of shelves"));
+        (_world, _random) = (world, random);
 
-        // Each change of the build makes the projection pass over all actors, which would hide what its feed has missed.
+        // Each change of the build makes the library pass over all actors, which would hide what it has missed otherwise.
         _alternates = !world.Options.IsWithoutFaults && _random.Chance(0.6);
         Continue();
     }
 
-    public ShelfBuild Of(HostProcess process) => _running.GetValueOrDefault(process)
-        ?? (_running[process] = _alternates && _random.Chance(0.5) ? ShelfBuild.Plain : ShelfBuild.Rows);
+    public bool IsFinal(HostProcess process) => _isFinal.TryGetValue(process, out var isFinal)
+        ? isFinal
+        : _isFinal[process] = !(_alternates && _random.Chance(0.5));
 
     public void OnFaultsEnded()
     {
         _alternates = false;
-        foreach (var host in _world.Hosts.Where(host => host.Process is { } own && Of(own) != ShelfBuild.Rows)) host.Crash(Why);
+        foreach (var host in _world.Hosts.Where(host => host.Process is { } own && !IsFinal(own))) host.Crash(Why);
     }
 
     private void Continue() => _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), () =>
