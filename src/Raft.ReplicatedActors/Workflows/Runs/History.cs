@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.Workflows.Runs;
 internal sealed class History(Guid run)
 {
     private readonly SortedDictionary<int, OpenStep> _open = [];
-    private readonly Dictionary<string, Queue<HistoryEntry>> _unread = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Queue<(int Place, HistoryEntry Entry)>> _unread = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _functions = new(StringComparer.Ordinal);
 
     public Guid Run => run;
@@ -33,12 +33,14 @@ internal sealed class History(Guid run)
 
     public int UnreadCount { get; private set; }
 
-    public IEnumerable<HistoryEntry> Unread => _unread.Values.SelectMany(signals => signals).OrderBy(signal => signal.At);
+    /// <summary>In the order of their arrival, which their dates don't tell if the clock was set back.</summary>
+    public IEnumerable<HistoryEntry> Unread =>
+        _unread.Values.SelectMany(signals => signals).OrderBy(signal => signal.Place).Select(signal => signal.Entry);
 
     public OpenStep? Find(int step) => _open.GetValueOrDefault(step);
 
     /// <summary>Returns the oldest unread signal of a name; null if there is none.</summary>
-    public HistoryEntry? FirstUnread(string name) => _unread.GetValueOrDefault(name)?.Peek();
+    public HistoryEntry? FirstUnread(string name) => _unread.GetValueOrDefault(name)?.Peek().Entry;
 
     /// <summary>Returns a step as it would be if it began next.</summary>
     public OpenStep Next(HistoryEntry began) =>
@@ -59,7 +61,7 @@ internal sealed class History(Guid run)
             case EntryKind.Received: return _open.Remove(entry.Step, out var wait) ? Take(wait.Began.Name!) : entry;
             case EntryKind.Signalled:
                 if (!_unread.TryGetValue(entry.Name!, out var signals)) _unread[entry.Name!] = signals = new();
-                signals.Enqueue(entry);
+                signals.Enqueue((Count, entry));
                 UnreadCount++;
                 break;
             case EntryKind.Cancelled: IsCancelled = true; break;
@@ -76,7 +78,7 @@ internal sealed class History(Guid run)
 
     private HistoryEntry Take(string name)
     {
-        var signal = _unread[name].Dequeue();
+        var signal = _unread[name].Dequeue().Entry;
         if (_unread[name].Count == 0) _unread.Remove(name);
         UnreadCount--;
         return signal;

@@ -63,7 +63,7 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
     /// <summary>Begins a run.</summary>
     public void Begin(HistoryEntry start)
     {
-        Reset(start, unread: []);
+        Reset(start, kept: []);
         Load(withMethod: true);
     }
 
@@ -135,11 +135,11 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         Loaded = null;
     }
 
-    private void Reset(HistoryEntry start, HistoryEntry[] unread)
+    private void Reset(HistoryEntry start, HistoryEntry[] kept)
     {
         state.Run = job.Context.NewGuid();
         state.History.Clear();
-        state.History.AddRange([start with { At = Now, Version = job.Version }, .. unread]);
+        state.History.AddRange([start with { At = Now, Version = job.Version }, .. kept]);
     }
 
     /// <summary>A wait that ends may lead to further ones, so attempts begin only when the method has come to rest.</summary>
@@ -219,8 +219,11 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         }
         else if (Method!.End is { Status: WorkflowStatus.Running } next)
         {
+            // A cancellation may have come after the method's last step, and is then for the next run.
+            HistoryEntry[] cancellation = History.IsCancelled ? [new(EntryKind.Cancelled, Now)] : [];
+            Reset(History.Start with { Value = next.Value }, [.. History.Unread, .. cancellation]);
+
             // The next run gets a command of its own, or a method that only continues would never return.
-            Reset(History.Start with { Value = next.Value }, [.. History.Unread]);
             Load(withMethod: false);
             (state.Reason, _beginsAnew) = (null, true);
         }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors.Workflows;
+using Raft.ReplicatedActors.Workflows.Runs;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Workflows;
@@ -188,6 +189,15 @@ public sealed class RunTests
             Assert.Equal("early", await flow.RunAsync(0));
             Assert.Equal(3, play.Keys.Distinct().Count());
         });
+    }
+
+    [Fact]
+    public void Unread_signals_keep_their_order_although_the_clock_was_set_back()
+    {
+        var history = new History(Guid.Empty);
+        foreach (var date in (long[])[2, 1]) history.Add(new HistoryEntry(EntryKind.Signalled, date) { Name = nameof(Note) });
+
+        Assert.Equal([2L, 1L], history.Unread.Select(signal => signal.At));
     }
 
     [Fact]

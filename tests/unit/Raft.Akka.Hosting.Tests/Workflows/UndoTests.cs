@@ -120,6 +120,25 @@ public sealed class UndoTests
         });
 
     [Fact]
+    public void A_cancellation_that_comes_after_the_last_step_of_a_run_ends_the_next_run()
+    {
+        var isMended = false;
+        var play = new Play(async (w, round) =>
+        {
+            await w.Do($"bill {round}");
+            return round > 0 ? "" : isMended ? await w.Again(1) : throw new FormatException();
+        });
+        play.Test(async (test, flow) =>
+        {
+            await flow.CancelAsync();
+            isMended = true;
+            await test.OrderAsync(WorkflowOrder.Resume);
+            await flow.GetResultAsync().RefusedAsync("was cancelled");
+            Assert.Equal(["bill 0"], play.Log);
+        });
+    }
+
+    [Fact]
     public void A_child_is_cancelled_with_its_parent_which_undoes_its_own_work_after_it()
     {
         var play = new Play(async (w, depth) =>
