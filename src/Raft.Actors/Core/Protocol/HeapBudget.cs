@@ -16,7 +16,7 @@ internal sealed class HeapBudget(long heapBytes)
     private static readonly string[] Names =
     [
         LimitNames.MemoryOfIdleActors, LimitNames.MemoryOfHandlers, LimitNames.MemoryOfCommands, LimitNames.MemoryOfBodies,
-        LimitNames.MemoryOfPages,
+        LimitNames.MemoryOfPages, LimitNames.MemoryOfSteps,
     ];
 
     private readonly long[] _held = new long[Names.Length];
@@ -45,11 +45,19 @@ internal sealed class HeapBudget(long heapBytes)
     /// <summary>What one piece of work counts as at most, so that there is room for it sooner or later.</summary>
     public long MaxWeight => Max / 2;
 
+    /// <summary>Steps may wait for a provider for hours, so they get no more than this however much is free.</summary>
+    public long MaxOfSteps => Max / 4;
+
     /// <summary>Each holder's use, and the use at which it is refused. Idle actors leave instead, so they never fill.</summary>
     public IEnumerable<LimitUse> Limits => Enum.GetValues<HeapHolder>().Select(holder => new LimitUse(
         Names[(int)holder],
         this[holder],
-        holder == HeapHolder.IdleActors ? heapBytes : Math.Max(Max / 4, Max - Work + this[holder])));
+        holder switch
+        {
+            HeapHolder.IdleActors => heapBytes,
+            HeapHolder.Steps => MaxOfSteps,
+            _ => Math.Max(Max / 4, Max - Work + this[holder]),
+        }));
 
     /// <summary>
     /// The share of the idle actors that may stay; null if all may. An eighth more leaves than is needed, so that the next call
@@ -60,7 +68,8 @@ internal sealed class HeapBudget(long heapBytes)
         : null;
 
     private long Work =>
-        this[HeapHolder.Handlers] + this[HeapHolder.Commands] + this[HeapHolder.Bodies] + this[HeapHolder.Pages];
+        this[HeapHolder.Handlers] + this[HeapHolder.Commands] + this[HeapHolder.Bodies] + this[HeapHolder.Pages]
+        + this[HeapHolder.Steps];
 
     public long this[HeapHolder holder] => Volatile.Read(ref _held[(int)holder]);
 
@@ -116,4 +125,7 @@ internal enum HeapHolder
 
     /// <summary>Large answers on their way to readers: pages, values, changes and events.</summary>
     Pages,
+
+    /// <summary>The workflows that have steps or calls under way. Only a handler can end those.</summary>
+    Steps,
 }

@@ -45,4 +45,5 @@ internal static class LimitNames
     public const string MemoryOfCommands = "heap-bytes-of-commands";
     public const string MemoryOfBodies = "heap-bytes-of-bodies";
     public const string MemoryOfPages = "heap-bytes-of-pages";
+    public const string MemoryOfSteps = "heap-bytes-of-steps";
 }

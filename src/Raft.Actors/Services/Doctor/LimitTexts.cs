@@ -59,6 +59,8 @@ internal static class LimitTexts
             $"Send fewer large requests at a time. {MoreMemory}"),
         LimitNames.MemoryOfPages => ("of memory for answers on their way", "large reads",
             $"Look for subscribers, watchers and other clients that read slowly. {MoreMemory}"),
+        LimitNames.MemoryOfSteps => ("of memory for workflows with steps under way", null,
+            $"At the limit, the steps of other workflows wait. Look for a slow provider or long histories. {MoreMemory}"),
         _ => ($"of {limit}", "some requests", "Ask a node of the newest release for advice."),
     };
 }

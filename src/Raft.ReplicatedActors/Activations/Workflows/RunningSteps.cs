@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Formatting;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Protocol;
 
@@ -29,7 +30,8 @@ internal sealed class RunningSteps(CommandSequencer sequencer, HandlerScheduler 
     private readonly Dictionary<string, Busy> _busy = new(StringComparer.Ordinal);
     private readonly Dictionary<string, StepExchange> _open = new(StringComparer.Ordinal);
     private readonly StepPlaces _places = new(scheduler.Host.Workflows.MaxPerName);
-    private long _bytes;
+
+    private bool HasRoom => scheduler.Memory.Budget[HeapHolder.Steps] < scheduler.Memory.Budget.MaxOfSteps;
 
     /// <summary>Whether this leader will wake a workflow by itself.</summary>
     public bool Has(string key) => _busy.ContainsKey(key);
@@ -44,7 +46,7 @@ internal sealed class RunningSteps(CommandSequencer sequencer, HandlerScheduler 
         {
             Ended = ended,
             UnderWay = busy is null ? [] : busy.Attempts.Except(ended).Select(one => one.Step).ToHashSet(),
-            MayBegin = !sequencer.Drain.Covers(job) && (busy is not null || _bytes < scheduler.Memory.Budget.Max / 4),
+            MayBegin = !sequencer.Drain.Covers(job) && (busy is not null || HasRoom),
             Failure = busy?.Failure,
         };
 
@@ -163,11 +165,8 @@ internal sealed class RunningSteps(CommandSequencer sequencer, HandlerScheduler 
         });
     }
 
-    private void Weigh(Busy busy, long bytes)
-    {
-        _bytes += bytes - busy.Bytes;
-        scheduler.Memory.Hold(ref busy.Bytes, bytes);
-    }
+    /// <summary>As bytes of handlers, these could leave no room for the very commands that give them back.</summary>
+    private void Weigh(Busy busy, long bytes) => scheduler.Memory.Hold(ref busy.Bytes, bytes, HeapHolder.Steps);
 
     private void Remove(string key)
     {
