@@ -48,6 +48,7 @@ internal sealed class SimulateOptions
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
         + "states, with indexes, stored collections and a projection; "
+        + "workflows, with undo, signals and children; "
         + "group-count, where processes learn whether their service has one group or four; "
         + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "

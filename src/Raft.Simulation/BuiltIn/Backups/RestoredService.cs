@@ -58,7 +58,8 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     public static RestoredService Of(
         ActorCatalog catalog, SimulatedWorld world, IReadOnlyList<ReadOnlyMemory<byte>> snapshots, RestoreOptions? options = null)
     {
-        var (service, outboxes) = (new RestoredService(catalog, snapshots.Count, options), new List<(int Group, Effect Effect)>());
+        var service = new RestoredService(catalog, snapshots.Count, options);
+        var outboxes = new List<(int Group, Effect Effect)>();
         foreach (var former in world.Groups)
         {
             var wrapped = new ObservedStateMachine(former, node: null, service.Groups[former.Number].Machine);

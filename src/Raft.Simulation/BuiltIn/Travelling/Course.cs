@@ -1,5 +1,4 @@
 using Raft.ReplicatedActors.Storage;
-using Raft.ReplicatedActors.Workflows;
 using Raft.ReplicatedActors.Workflows.Runs;
 
 namespace Raft.Simulation.Travelling;
@@ -28,16 +27,19 @@ internal sealed class Course(string id, TripRules rules)
 
         if (former is { HasEnded: true })
             rules.Whole.Require(
-                (Stored.Status, Stored.History.Count) == (former.Status, former.History.Count), $"{id} was {former}", $"it is {Stored}");
+                (Stored.Status, Stored.History.Count) == (former.Status, former.History.Count),
+                $"{id} was {former}",
+                $"it is {Stored}");
         foreach (var entry in Stored.History.Skip(_history.Count)) Add(entry);
-        if (Stored is { Status: WorkflowStatus.Paused, PausedBy: TripWorkload.FinalBuild })
+        if (Stored.NeedsOperator)
             rules.Pauses.Require(
-                _history.Open.Any(step => step.LastFailure is not null) || Stored.Reason!.Contains("could not run", StringComparison.Ordinal),
+                _history.Open.Any(step => step.LastFailure is not null)
+                    || Stored.Reason!.Contains("could not run", StringComparison.Ordinal),
                 $"{id} has a build without mistakes, and no step has had its last attempt",
                 $"it is {Stored}");
     }
 
-    /// <summary>A leader that has stalled may begin its attempt after a later one has ended the step, so attempts are counted.</summary>
+    /// <summary>A stalled leader may begin its attempt after the next one has ended the step, so this counts them.</summary>
     public void OnStep(string key)
     {
         var function = _functions.GetValueOrDefault(key);

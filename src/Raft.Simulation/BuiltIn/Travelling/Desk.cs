@@ -20,7 +20,7 @@ internal sealed record BookBoth(int Leg, string Other, bool IsRefused) : IComman
 internal sealed record CountBookings(int Leg) : IQuery<int>;
 
 /// <summary>Starts a trip and sends it some notes.</summary>
-internal sealed record Arrange(string Trip, Plan Plan, int Notes) : ICommand;
+internal sealed record Arrange(string Trip, Ticket Ticket, int Notes) : ICommand;
 
 /// <summary>An actor that trips call. It recognises no repetition, so a command that takes effect twice shows.</summary>
 internal sealed class Desk(Provider provider, TimeProvider time) : ReplicatedActor<Bookings>
@@ -48,7 +48,7 @@ internal sealed class Desk(Provider provider, TimeProvider time) : ReplicatedAct
     public async Task Handle(Arrange arrange)
     {
         var trip = Context.GetWorkflow<Trip>(arrange.Trip);
-        await trip.StartAsync(arrange.Plan).ConfigureAwait(true);
+        await trip.StartAsync(arrange.Ticket).ConfigureAwait(true);
         for (var number = 1; number <= arrange.Notes; number++)
             await trip.SignalAsync(new Note(IsOfDesk: true, number)).ConfigureAwait(true);
     }

@@ -2,12 +2,19 @@ using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Travelling;
 
+/// <summary>The input of a trip. A whole plan would exceed the tiny limit for commands that some runs draw.</summary>
+/// <param name="Plan">The number of its plan.</param>
+/// <param name="Heard">The notes that its earlier runs have received.</param>
+internal sealed record Ticket(int Plan, IReadOnlyList<Note> Heard);
+
 /// <summary>What a trip does in one run.</summary>
+/// <param name="Number">Its number in the <see cref="Planner"/>.</param>
 /// <param name="Stages">One after the other.</param>
 /// <param name="Next">What it continues with; null if it ends.</param>
-/// <param name="Heard">The notes that its earlier runs have received.</param>
-internal sealed record Plan(IReadOnlyList<Stage> Stages, Plan? Next, IReadOnlyList<Note> Heard)
+internal sealed record Plan(int Number, IReadOnlyList<Stage> Stages, Plan? Next)
 {
+    public Ticket Ticket => new(Number, Heard: []);
+
     public IEnumerable<Leg> Legs() => Stages.SelectMany(stage => stage.Branches).SelectMany(branch => branch);
 
     /// <summary>Returns this run and the later ones.</summary>
@@ -18,7 +25,7 @@ internal sealed record Plan(IReadOnlyList<Stage> Stages, Plan? Next, IReadOnlyLi
 
 /// <summary>Branches that run in parallel.</summary>
 /// <param name="Branches">The legs of each.</param>
-/// <param name="IsHasty">Whether the first exception ends the stage, while other branches are under way.</param>
+/// <param name="IsHasty">Whether an exception of the first branch ends the stage, while others are under way.</param>
 internal sealed record Stage(IReadOnlyList<IReadOnlyList<Leg>> Branches, bool IsHasty);
 
 /// <summary>One thing that a trip does.</summary>
@@ -48,7 +55,7 @@ internal enum LegKind { Book, Relay, Pair, Ask, Charge, Delay, Listen, Child, Th
 /// <summary>A signal. Each sender numbers its notes to a trip from 1.</summary>
 internal sealed record Note(bool IsOfDesk, int Number);
 
-/// <summary>Draws plans.</summary>
+/// <summary>Draws plans, and keeps them.</summary>
 internal sealed class Planner(SeededRandom random)
 {
     private static readonly LegKind[] Kinds =
@@ -57,12 +64,22 @@ internal sealed class Planner(SeededRandom random)
         LegKind.Listen, LegKind.Listen, LegKind.Child,
     ];
 
+    private readonly List<Plan> _plans = [];
     private int _legs;
 
-    public Plan Next(bool isChild = false) => new(
+    public Plan this[Ticket ticket] => _plans[ticket.Plan];
+
+    public Plan Next(bool isChild = false) => Add(
         [.. Enumerable.Range(0, random.Next(1, isChild ? 3 : 4)).Select(_ => NextStage(isChild))],
-        !isChild && random.Chance(0.3) ? Next() : null,
-        Heard: []);
+        !isChild && random.Chance(0.3) ? Next() : null);
+
+    public Plan OneCharge() => Add([new Stage([[new Leg(++_legs, LegKind.Charge)]], IsHasty: false)], next: null);
+
+    private Plan Add(Stage[] stages, Plan? next)
+    {
+        _plans.Add(new Plan(_plans.Count, stages, next));
+        return _plans[^1];
+    }
 
     /// <summary>A mistake is alone in its stage, because the refusal of another branch would hide its exception.</summary>
     private Stage NextStage(bool isChild) => random.Chance(0.15)

@@ -6,7 +6,7 @@ using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Travelling;
 
-/// <summary>Restores a backup twice: as a drill, in which nothing may happen, and as a service, in which all trips must end.</summary>
+/// <summary>Restores a backup as a drill, in which no step may run, and as a service, in which all trips must end.</summary>
 /// <param name="catalog">The actors.</param>
 /// <param name="world">The run.</param>
 /// <param name="audit">Knows the trips of the run.</param>
@@ -20,8 +20,7 @@ internal sealed class RestoredTrips(ActorCatalog catalog, SimulatedWorld world, 
     {
         var when = $"after a restore of the backup of {world.Loop.Now.TotalSeconds:0.000} s";
         var (drill, untouched) = Restore(backup, isDrill: true);
-        var plan = new Plan([new Stage([[new Leg(int.MaxValue, LegKind.Charge)]], IsHasty: false)], Next: null, Heard: []);
-        var start = drill.Call(actors => actors.GetWorkflow<Trip>("drill").StartAsync(plan));
+        var start = drill.Call(actors => actors.GetWorkflow<Trip>("drill").StartAsync(audit.Plans.OneCharge().Ticket));
         Resume(drill);
         audit.Rules.Drills.Require(
             start.IsCompletedSuccessfully && untouched.Calls == 0,

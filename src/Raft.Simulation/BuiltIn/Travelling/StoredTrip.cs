@@ -16,13 +16,15 @@ internal sealed record StoredTrip(
 
     public bool HasEnded => Status >= WorkflowStatus.Done;
 
+    public bool NeedsOperator => Status == WorkflowStatus.Paused && PausedBy == TripWorkload.FinalBuild;
+
     public bool IsCancelled => History.Any(entry => entry.Kind == EntryKind.Cancelled);
 
-    /// <summary>The plan of its current run.</summary>
-    public Plan Plan => ValueOf<Plan>(History[0].Value!);
+    /// <summary>The input of its current run.</summary>
+    public Ticket Ticket => ValueOf<Ticket>(History[0].Value!);
 
     /// <summary>The notes that its earlier runs have received, and then those that this one has or could have.</summary>
-    public IEnumerable<Note> Notes => Plan.Heard.Concat(History
+    public IEnumerable<Note> Notes => Ticket.Heard.Concat(History
         .Where(entry => entry is { Kind: EntryKind.Signalled, Type: not StepType.Child })
         .Select(entry => ValueOf<Note>(entry.Value!)));
 

@@ -4,14 +4,16 @@ using Raft.ReplicatedActors.Workflows;
 
 namespace Raft.Simulation.Travelling;
 
+#pragma warning disable RAFT030, RAFT031, RAFT033, RAFT034 // The run time must catch its mistakes.
+
 /// <summary>What a trip finds in its process.</summary>
 /// <param name="Audit">Has the rules, and knows what callers have asked for.</param>
 /// <param name="IsFaulty">Whether the process has the build with the mistakes.</param>
 /// <param name="OnStep">Learns that a function begins: the id of its trip, and its key.</param>
 internal sealed record Agency(TripAudit Audit, bool IsFaulty, Action<string, string> OnStep);
 
-/// <summary>A workflow that follows a plan, and checks what it sees meanwhile. Its result is the notes that it has heard.</summary>
-internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) : Workflow<Plan, IReadOnlyList<Note>>
+/// <summary>A workflow that follows a plan, and checks what it sees meanwhile. It returns the notes that it has heard.</summary>
+internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) : Workflow<Ticket, IReadOnlyList<Note>>
 {
     private readonly List<Note> _heard = [];
     private readonly Stack<int> _done = [];
@@ -22,24 +24,19 @@ internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) 
 
     private TripRules Rules => agency.Audit.Rules;
 
-    protected override async Task<IReadOnlyList<Note>> Run(Plan input)
+    protected override async Task<IReadOnlyList<Note>> Run(Ticket input)
     {
+        var plan = agency.Audit.Plans[input];
         _heard.AddRange(input.Heard);
-        _mayStop = input.HasRefusal();
-        foreach (var stage in input.Stages)
+        _mayStop = plan.HasRefusal();
+        foreach (var stage in plan.Stages)
         {
-            List<Task> branches = [.. stage.Branches.Select(FollowAsync)];
-            while (stage.IsHasty && branches.Count > 0)
-            {
-                var first = await Task.WhenAny(branches).ConfigureAwait(true);
-                branches.Remove(first);
-                await first.ConfigureAwait(true);
-            }
-
+            Task[] branches = [.. stage.Branches.Select(FollowAsync)];
+            if (stage.IsHasty) await branches[0].ConfigureAwait(true);
             await Task.WhenAll(branches).ConfigureAwait(true);
         }
 
-        return input.Next is { } next ? await ContinueWith(next with { Heard = _heard }).ConfigureAwait(true) : _heard;
+        return plan.Next is { } next ? await ContinueWith(new Ticket(next.Number, _heard)).ConfigureAwait(true) : _heard;
     }
 
     private async Task FollowAsync(IReadOnlyList<Leg> branch)
@@ -53,7 +50,8 @@ internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) 
             }
             catch (Exception e)
             {
-                Rules.Method.Require(IsExpected(leg, e), $"{Id} awaits leg {leg.Number}", $"that throws {e.GetType().Name}: {e.Message}");
+                Rules.Method.Require(
+                    IsExpected(leg, e), $"{Id} awaits leg {leg.Number}", $"that throws {e.GetType().Name}: {e.Message}");
                 throw;
             }
             finally
@@ -110,7 +108,7 @@ internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) 
         var (wait, began) = (TimeSpan.FromMilliseconds(leg.Number * 37 % 700), UtcNow);
         if (leg.Child is { } child)
         {
-            await GetWorkflow<Trip>(leg.ChildId()).RunAsync(child).ConfigureAwait(true);
+            await GetWorkflow<Trip>(leg.ChildId()).RunAsync(child.Ticket).ConfigureAwait(true);
         }
         else if (leg.Kind == LegKind.Delay)
         {

@@ -19,9 +19,11 @@ internal sealed record Order(string Id, Plan Plan)
 }
 
 /// <summary>Compares what callers have ordered with what the trips, the desks and the provider have at the end.</summary>
-internal sealed class TripAudit(TripRules rules)
+internal sealed class TripAudit(TripRules rules, Planner plans)
 {
     public TripRules Rules => rules;
+
+    public Planner Plans => plans;
 
     public OrderedDictionary<string, Order> Orders { get; } = new(StringComparer.Ordinal);
 
@@ -57,19 +59,20 @@ internal sealed class TripAudit(TripRules rules)
         foreach (var (id, trip) in trips)
         {
             rules.Whole.Require(trip.Status is WorkflowStatus.Done or WorkflowStatus.Undone, when, $"{id} is {trip}");
-            rules.Signals.Require(
-                trip.Notes.GroupBy(note => note.IsOfDesk).All(notes => notes.Index().All(one => one.Item.Number == one.Index + 1)),
-                when,
-                $"{id} has the notes {string.Join(", ", trip.Notes)}");
+            var areInOrder = trip.Notes.GroupBy(note => note.IsOfDesk)
+                .All(notes => notes.Index().All(one => one.Item.Number == one.Index + 1));
+            rules.Signals.Require(areInOrder, when, $"{id} has the notes {string.Join(", ", trip.Notes)}");
         }
 
         foreach (var (id, plan) in Orders.Values)
         {
             var trip = trips.GetValueOrDefault(id);
             var isUndone = trip?.Status == WorkflowStatus.Undone;
-            var kept = trip is null ? 0 : plan.Runs().Count() - (isUndone ? trip.Plan.Runs().Count() : 0);
+            var kept = trip is null ? 0 : plan.Runs().Count() - (isUndone ? plans[trip.Ticket].Runs().Count() : 0);
             rules.Whole.Require(
-                !isUndone || MayBeCancelled(id) || trip!.Plan.HasRefusal(), $"nothing refuses or cancels {id}", $"it is {trip}");
+                !isUndone || MayBeCancelled(id) || plans[trip!.Ticket].HasRefusal(),
+                $"nothing refuses or cancels {id}",
+                $"it is {trip}");
             foreach (var (number, run) in plan.Runs().Index()) CheckLegs(run, isKept: number < kept, $"{id} is {trip} {when}");
         }
 

@@ -14,8 +14,6 @@ internal sealed class TripCallers(TripAudit audit, SeededRandom random)
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 
-    private readonly Planner _planner = new(random);
-
     /// <summary>The process of each caller that is under way.</summary>
     private readonly List<HostProcess> _open = [];
     private HostProcess? _operator;
@@ -28,7 +26,7 @@ internal sealed class TripCallers(TripAudit audit, SeededRandom random)
     public void Order(ActorProcess process)
     {
         if (audit.Open.Count() >= MaxOpen || _open.Count(other => !other.IsDead) >= MaxOpen) return;
-        var order = new Order($"trip{audit.Orders.Count + 1}", _planner.Next());
+        var order = new Order($"trip{audit.Orders.Count + 1}", audit.Plans.Next());
         audit.Orders.Add(order.Id, order);
         _open.Add(process.Process);
         process.Run(async () =>
@@ -41,8 +39,7 @@ internal sealed class TripCallers(TripAudit audit, SeededRandom random)
     /// <summary>What the faulty build has paused is left to the deploy.</summary>
     public void Resume(ActorProcess process)
     {
-        Course[] paused =
-            [.. audit.Open.Where(course => course.Stored is { Status: WorkflowStatus.Paused, PausedBy: TripWorkload.FinalBuild })];
+        Course[] paused = [.. audit.Open.Where(course => course.Stored.NeedsOperator)];
         if (paused.Length == 0 || _operator is { IsDead: false }) return;
         _operator = process.Process;
         process.Run(async () =>
@@ -71,13 +68,13 @@ internal sealed class TripCallers(TripAudit audit, SeededRandom random)
         var trip = process.Client.GetWorkflow<Trip>(order.Id);
         if (random.Chance(0.3))
         {
-            var arrange = new Arrange(order.Id, order.Plan, Notes: random.Next(3));
+            var arrange = new Arrange(order.Id, order.Plan.Ticket, Notes: random.Next(3));
             await process.Client.TellAsync<Desk>("officea", arrange, key: null, default).ConfigureAwait(false);
             order.IsStarted = true;
             if (random.Chance(0.5)) return;
         }
 
-        await trip.StartAsync(order.Plan).ConfigureAwait(false);
+        await trip.StartAsync(order.Plan.Ticket).ConfigureAwait(false);
         order.IsStarted = true;
 
         // A note whose outcome is unknown is the last, since it may arrive at any time.

@@ -59,7 +59,7 @@ internal sealed class TripWorkload(ActorProgram program) : ActorWorkload(program
     {
         base.Begin(group);
         if ((_first = (TripWorkload)group.World.Groups[0].Workload) != this) return;
-        _audit = new TripAudit(new TripRules(group));
+        _audit = new TripAudit(new TripRules(group), new Planner(group.Random("plans of trips")));
         _provider = new Provider(_audit.Rules, group.Random("provider of trips")) { HasFaults = true };
         _callers = new TripCallers(_audit, group.Random("callers of trips"));
         _growth = new Growth(group.World, firstGroups: 1);
