@@ -92,7 +92,7 @@ internal sealed class RunningSteps(CommandSequencer sequencer, HandlerScheduler 
 
         if (exchange.StopsAll) Remove(job.Key);
         var begun = exchange.Close();
-        if (begun.Count == 0 && !_busy.ContainsKey(job.Key)) return;
+        if (!exchange.IsRecorded || (begun.Count == 0 && !_busy.ContainsKey(job.Key))) return;
         var busy = BusyOf(job);
         busy.Attempts.RemoveAll(exchange.Ended.Contains);
         busy.Timer?.Dispose();

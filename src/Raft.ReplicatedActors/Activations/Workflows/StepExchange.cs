@@ -12,8 +12,11 @@ internal sealed class StepExchange(StepPlaces places)
     private readonly List<StepAttempt> _begun = [];
     private bool _isClosed;
 
-    /// <summary>The attempts that have ended. The workflow records all of them.</summary>
+    /// <summary>The attempts that have ended. The workflow records all of them, or none.</summary>
     public IReadOnlyList<StepAttempt> Ended { get; init; } = [];
+
+    /// <summary>False if the command has left the history alone, as a repeated start does.</summary>
+    public bool IsRecorded { get; set; }
 
     /// <summary>The numbers of the steps whose attempts this leader has, but does not hand over yet.</summary>
     public IReadOnlyCollection<int> UnderWay { get; init; } = [];

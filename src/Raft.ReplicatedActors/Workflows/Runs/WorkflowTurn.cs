@@ -52,6 +52,7 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
             new StepOutcomes(this, job).Record();
         }
 
+        _steps.IsRecorded = true;
         act(this);
         if (state.EndedAt is null && Method is not null) Advance();
         if (state.EndedAt is null) Conclude();

@@ -46,6 +46,19 @@ public sealed class RunTests
     }
 
     [Fact]
+    public void A_step_that_ends_between_repeated_starts_runs_once()
+    {
+        var play = new Play((w, _) => w.Do("charge"));
+        play.Simulation.Test(async test =>
+        {
+            var flow = test.Actors.GetWorkflow<Script>("a");
+            await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => flow.StartAsync(0)));
+            Assert.Equal("charge", await flow.GetResultAsync());
+            Assert.Single(play.Keys);
+        });
+    }
+
+    [Fact]
     public void A_finished_workflow_expires_and_its_id_then_starts_a_run_with_other_keys()
     {
         var play = new Play((w, _) => w.Do("a"));
