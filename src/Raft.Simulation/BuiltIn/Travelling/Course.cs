@@ -8,6 +8,9 @@ internal sealed class Course(string id, TripRules rules)
 {
     private readonly List<Guid> _runs = [];
     private readonly Dictionary<string, Function> _functions = new(StringComparer.Ordinal);
+
+    /// <summary>The leader that has begun the newest attempt of each step.</summary>
+    private readonly Dictionary<int, (int Group, long Term)> _leaders = [];
     private History _history = null!;
     private long _revision = -1;
 
@@ -15,7 +18,7 @@ internal sealed class Course(string id, TripRules rules)
 
     public StoredTrip Stored { get; private set; } = null!;
 
-    public void OnCommitted(ActorStore store, ActorRecord record)
+    public void OnCommitted(ActorStore store, ActorRecord record, (int Group, long Term) leader)
     {
         if (_revision == record.Revision) return;
         (_revision, var former, Stored) = (record.Revision, Stored, StoredTrip.Of(store, record));
@@ -30,7 +33,7 @@ internal sealed class Course(string id, TripRules rules)
                 (Stored.Status, Stored.History.Count) == (former.Status, former.History.Count),
                 $"{id} was {former}",
                 $"it is {Stored}");
-        foreach (var entry in Stored.History.Skip(_history.Count)) Add(entry);
+        foreach (var entry in Stored.History.Skip(_history.Count)) Add(entry, leader);
         if (Stored.NeedsOperator)
             rules.Pauses.Require(
                 _history.Open.Any(step => step.LastFailure is not null)
@@ -53,8 +56,12 @@ internal sealed class Course(string id, TripRules rules)
     public bool HadBegun(string key, StoredTrip earlier) => _functions.TryGetValue(key, out var function)
         && (function.Run, function.Position).CompareTo((_runs.IndexOf(earlier.Run), earlier.History.Count)) < 0;
 
-    private void Add(HistoryEntry entry)
+    private void Add(HistoryEntry entry, (int Group, long Term) leader)
     {
+        if (entry.Kind is EntryKind.Began or EntryKind.Retried) _leaders[entry.Step] = leader;
+        if (entry.Kind == EntryKind.Interrupted)
+            rules.Outcomes.Require(
+                _leaders[entry.Step] != leader, $"{id} has had one leader since step {entry.Step}", "that counts as interrupted");
         var step = entry.Kind == EntryKind.Began ? _history.Next(entry) : _history.Find(entry.Step);
         if (entry is { Kind: EntryKind.Began, IsUndo: false, Type: not StepType.Child })
             rules.Cancellation.Require(!_history.IsCancelled, $"{id} is cancelled", $"it begins {entry.Describe()}");

@@ -74,7 +74,8 @@ internal sealed class TripCallers(TripAudit audit, SeededRandom random)
             if (random.Chance(0.5)) return;
         }
 
-        await trip.StartAsync(order.Plan.Ticket).ConfigureAwait(false);
+        var starts = Enumerable.Range(0, random.Chance(0.3) ? 6 : 1).Select(_ => trip.StartAsync(order.Plan.Ticket));
+        await Task.WhenAll(starts).ConfigureAwait(false);
         order.IsStarted = true;
 
         // A note whose outcome is unknown is the last, since it may arrive at any time.

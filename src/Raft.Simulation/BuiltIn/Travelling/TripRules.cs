@@ -13,6 +13,8 @@ internal sealed class TripRules(SimulatedGroup group)
 
     public WorkloadRule Leaders { get; } = new("only a leader begins a step", group, Source);
 
+    public WorkloadRule Outcomes { get; } = new("a leader records its outcomes", group, Source);
+
     public WorkloadRule Keys { get; } = new("a step keeps its key", group, Source);
 
     public WorkloadRule Method { get; } = new("a method sees only its history", group, Source);
@@ -27,5 +29,6 @@ internal sealed class TripRules(SimulatedGroup group)
 
     public WorkloadRule Drills { get; } = new("a drill runs no step", group, Source);
 
-    public IEnumerable<WorkloadRule> All => [Whole, Commits, Leaders, Keys, Method, Undo, Cancellation, Signals, Pauses, Drills];
+    public IEnumerable<WorkloadRule> All =>
+        [Whole, Commits, Leaders, Outcomes, Keys, Method, Undo, Cancellation, Signals, Pauses, Drills];
 }

@@ -146,7 +146,7 @@ internal sealed class TripWorkload(ActorProgram program) : ActorWorkload(program
         foreach (var (id, record) in StoredTrip.In(machine.Store).Where(trip => Owns(machine, trip.Id)))
         {
             if (!audit.Courses.TryGetValue(id, out var course)) audit.Courses.Add(id, course = new Course(id, audit.Rules));
-            course.OnCommitted(machine.Store, record);
+            course.OnCommitted(machine.Store, record, (Group.Number, context.Term.Value));
         }
     }
 

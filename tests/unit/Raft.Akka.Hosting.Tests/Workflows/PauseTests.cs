@@ -21,6 +21,13 @@ public sealed class PauseTests
         ["await RunAsync, which runs it as a child"] = w => w.Other("b").GetResultAsync(),
         ["a RetryPolicy that drops it"] = w => w.Do("a", retry: RetryPolicy.Never),
         ["leave it out, since each takes effect once"] = w => w.Shelf.WithIdempotencyKey(new("k")).Put(1),
+        ["move outside work into a Step"] = w =>
+        {
+            var other = new Thread(() => Record.Exception(() => w.UtcNow));
+            other.Start();
+            other.Join();
+            return Task.CompletedTask;
+        },
     };
 
     [Theory, MemberData(nameof(Mistakes))]
