@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors.Workflows;
+using Raft.ReplicatedActors.Workflows.Runs;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Workflows;
@@ -41,6 +42,19 @@ public sealed class RunTests
             Assert.Equal("a", await flow.RunAsync(0));
             await flow.StartAsync(1).RefusedAsync("was started with another input");
             Assert.Equal(["a"], play.Log);
+        });
+    }
+
+    [Fact]
+    public void A_step_that_ends_between_repeated_starts_runs_once()
+    {
+        var play = new Play((w, _) => w.Do("charge"));
+        play.Simulation.Test(async test =>
+        {
+            var flow = test.Actors.GetWorkflow<Script>("a");
+            await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => flow.StartAsync(0)));
+            Assert.Equal("charge", await flow.GetResultAsync());
+            Assert.Single(play.Keys);
         });
     }
 
@@ -188,6 +202,15 @@ public sealed class RunTests
             Assert.Equal("early", await flow.RunAsync(0));
             Assert.Equal(3, play.Keys.Distinct().Count());
         });
+    }
+
+    [Fact]
+    public void Unread_signals_keep_their_order_although_the_clock_was_set_back()
+    {
+        var history = new History(Guid.Empty);
+        foreach (var date in (long[])[2, 1]) history.Add(new HistoryEntry(EntryKind.Signalled, date) { Name = nameof(Note) });
+
+        Assert.Equal([2L, 1L], history.Unread.Select(signal => signal.At));
     }
 
     [Fact]
