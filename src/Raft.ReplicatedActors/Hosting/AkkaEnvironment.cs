@@ -51,6 +51,8 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public InboxMeter Inboxes { get; } = new();
 
+    public WorkflowMeter Workflows { get; } = new();
+
     private ILogger Log => field ??= ActorLog.Of(Services);
 
     private IEnumerable<IActorRef> Reporters => replicas.Permanent.Inspection.Nodes.ActorsNamed(CallReporter.NameOf(actors.Name));
@@ -80,6 +82,7 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
         var (own, count) = (replicas.Permanent, actors.Count);
         calls.Publish(ProcessMetrics.Of(system));
         Inboxes.Publish(ProcessMetrics.Of(system), own.Settings.NodeId.Value);
+        Workflows.Publish(ProcessMetrics.Of(system), own.Settings.NodeId.Value);
         system.ActorOf(Props.Create(() => new CallReporter(calls, count, activity)), CallReporter.NameOf(actors.Name));
         own.Inspection.Limits.GaugesOf(own.Self).Add(watches, () => [watches.Limit]);
     }

@@ -48,6 +48,9 @@ public sealed class ActorInspector
     /// <summary>The messages and reminders whose handlers have failed.</summary>
     public FailedMessages Messages => new(_catalog, _router) { NameOfSilent = IsPartial ? _names.NameOf : null };
 
+    /// <summary>Lists, shows, resumes, cancels and terminates workflows.</summary>
+    public WorkflowInspector Workflows => new(_catalog, _router);
+
     /// <summary>Searches, exports, imports and checks the actors' states.</summary>
     public StateInspector States => new(_catalog, _router);
 
@@ -87,6 +90,7 @@ public sealed class ActorInspector
         return new ActorsOverview(
             [
                 .. _kinds.In(groups).Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]]))
+                    .Select(kind => kind with { IsWorkflow = _catalog.Find(kind.Name)?.IsWorkflow == true })
                     .Select(kind => DerivedOverview.Completed(kind, _catalog, byNumber)),
             ],
             [
@@ -192,6 +196,7 @@ public sealed class ActorInspector
         if (actor.State is null) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         if (actor.State is { } state && _catalog.Find(kind) is { } known)
             actor = actor with { ReadableState = EnumNames.In(state, _catalog.Shapes.StatesOf(known), description.Shape) };
+        actor = actor with { IsWorkflow = _catalog.Find(kind)?.IsWorkflow == true };
         return await Activity.CompleteAsync(actor, group, cancellationToken).ConfigureAwait(false);
     }
 }

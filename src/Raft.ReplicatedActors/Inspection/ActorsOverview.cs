@@ -37,6 +37,12 @@ public sealed record KindOverview(
     /// <summary>The messages and reminders that these actors have accepted and could not handle yet.</summary>
     public FailedMessageCounts FailedMessages { get; init; } = new(0, 0, 0, 0);
 
+    /// <summary>Whether this build has it as a class of workflows, which <see cref="ActorInspector.Workflows"/> lists.</summary>
+    public bool IsWorkflow { get; init; }
+
+    /// <summary>The number of its workflows that are paused.</summary>
+    public long PausedWorkflows { get; init; }
+
     /// <summary>The indexes, ordered by their names.</summary>
     public IReadOnlyList<IndexOverview> Indexes { get; init; } = [];
 
@@ -52,6 +58,7 @@ public sealed record KindOverview(
         CallStatistics.Of([.. calls.Select(kind => kind.Queries)]))
     {
         FailedMessages = FailedMessageCounts.Of(inboxes),
+        PausedWorkflows = groups.Sum(kind => kind.Paused),
     };
 }
 

@@ -36,6 +36,9 @@ public sealed record InspectedActor(
     /// </summary>
     public int InboxMessages { get; init; }
 
+    /// <summary>Whether its kind is one of workflows, whose steps <see cref="ActorInspector.Workflows"/> shows.</summary>
+    public bool IsWorkflow { get; init; }
+
     /// <summary>
     /// The state with the names of enums in place of their numbers, for people; null if it has no enums, or is not JSON.
     /// </summary>

@@ -84,6 +84,7 @@ public sealed class StateInspector
     /// large file in parts. If it fails after that, some actors may have their states; it can be repeated.
     /// </summary>
     /// <exception cref="FormatException">A line is wrong. Nothing has changed.</exception>
+    /// <exception cref="ArgumentException">The kind is one of workflows. Nothing has changed.</exception>
     public async Task<ImportResult> ImportAsync(
         string kind, IEnumerable<string> lines, ImportOptions? options = null, CancellationToken cancellationToken = default) =>
         await new StateImporter(_catalog, _router, KindOf(kind), options ?? new()).ImportAsync(lines, cancellationToken)

@@ -235,6 +235,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         _node = (scheduler, new QueryGate(_store, scheduler, slots, _maxActive, () => _term), slots, shapes);
         shapes.Begin();
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
+        _store.Actors.Paused.ReportTo(_host.OnPausedCount);
     }
 
     /// <inheritdoc/>
@@ -248,6 +249,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         _node?.Queries.End();
         _node?.Shapes.End();
         _host.OnInboxes([]);
+        _store.Actors.Paused.ReportTo(watcher: null);
         _replayed.Clear();
         _node = null;
     }

@@ -131,6 +131,7 @@ internal sealed class ActorRuntime : ISetHost
             Activity = _activity,
             OnKept = NewKeptReport(name),
             OnInboxes = counts => _process.Inboxes.OnCounted(name, counts),
+            OnPausedCount = (kind, count) => _process.Workflows.OnCounted(name, kind, count),
             LatestFormat = _actors.LatestFormat,
             OnLateWork = late => _process.OnLateWork(late, name),
             OnReplaced = copies => _process.KeepReplaced(number, copies),

@@ -29,6 +29,9 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>Measures the failed messages in the process's replicas.</summary>
     InboxMeter Inboxes { get; }
 
+    /// <summary>Measures the paused workflows there.</summary>
+    WorkflowMeter Workflows { get; }
+
     /// <summary>Waits for a task that would continue in the thread pool, which a simulation must stay out of.</summary>
     Task WaitAsync(Task task);
 

@@ -31,6 +31,7 @@ internal sealed class GroupReports(ActorStore store)
             Actors = kind.Value.Actors,
             Bytes = kind.Value.Bytes,
             CommandsPerMinute = byKind[kind.Key].Sum(),
+            Paused = store.Actors.Paused.CountOf(kind.Key),
         }));
         overview.Busiest.Add(commands
             .OrderByDescending(actor => actor.Value)

@@ -28,6 +28,8 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
 
     public IndexRows Indexes { get; } = new(tables);
 
+    public PausedWorkflows Paused { get; } = new();
+
     public long CountOf(string kind) => _kinds.GetValueOrDefault(kind).Actors;
 
     public IEnumerable<(string Key, ActorRecord Record)> In(KeyRange range) => _actors.In(range);
@@ -56,6 +58,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
         Due.Replace(key, former?.Reminders, record.Reminders);
         Indexes.Replace(kind, key, former?.Indexed, record.Indexed);
         shapes.OnReplaced(kind, former, record);
+        Paused.Replace(kind, former?.Reminders, record.Reminders);
         ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds, kind, out _);
         sum = new KindSum(sum.Actors + 1, sum.Bytes + record.StateBytes);
         _actors.Set(key, record);
@@ -67,6 +70,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
         Due.Replace(key, former?.Reminders, after: null);
         Indexes.Replace(kind, key, former?.Indexed, after: null);
         shapes.OnReplaced(kind, former, after: null);
+        Paused.Replace(kind, former?.Reminders, after: null);
         _actors.Remove(key);
     }
 
@@ -75,6 +79,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
         foreach (var (kind, sum) in _kinds) (totals[$"actors of {kind}"], totals[$"bytes of {kind}"]) = (sum.Actors, sum.Bytes);
         totals["reminder bytes"] = Due.Bytes;
         Indexes.Summarize(totals);
+        Paused.Summarize(totals);
     }
 
     public void Resume(Totals totals)
@@ -83,6 +88,7 @@ internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
         foreach (var (kind, actors) in totals.Under("actors of ")) _kinds[kind] = new KindSum(actors, totals[$"bytes of {kind}"]);
         Due.Bytes = totals["reminder bytes"];
         Indexes.Resume(totals);
+        Paused.Resume(totals);
     }
 
     /// <inheritdoc cref="StoredMap{TValue}.Capture"/>

@@ -9,6 +9,9 @@ internal static class Undated
     /// <summary>Due for each leader that is not already at work for the actor.</summary>
     public const long ForNextLeader = long.MinValue;
 
+    /// <summary>The same, for a workflow that is paused while some of its attempts go on.</summary>
+    public const long ForNextLeaderOfPaused = ForNextLeader + 2 + uint.MaxValue;
+
     /// <summary>The first value that is a date.</summary>
     public const long End = long.MinValue / 2;
 
@@ -16,4 +19,7 @@ internal static class Undated
     public static long ForOtherBuild(uint build) => ForNextLeader + 1 + build;
 
     public static bool Is(long due) => due < End;
+
+    /// <summary>Whether only a paused workflow has this value.</summary>
+    public static bool IsOfPause(long due) => due is > ForNextLeader and <= ForNextLeaderOfPaused;
 }

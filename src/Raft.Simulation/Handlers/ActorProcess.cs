@@ -69,6 +69,8 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public InboxMeter Inboxes { get; } = new();
 
+    public WorkflowMeter Workflows { get; } = new();
+
     /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
     public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
     {

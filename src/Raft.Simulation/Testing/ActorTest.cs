@@ -22,6 +22,9 @@ public sealed class ActorTest
     /// <summary>Lists, resends and discards the messages and reminders that have failed or were refused.</summary>
     public FailedMessages Messages => _run.Messages;
 
+    /// <summary>Lists workflows, shows their steps, and resumes, cancels or terminates them as an operator does.</summary>
+    public WorkflowInspector Workflows => _run.Workflows;
+
     /// <summary>
     /// Lets virtual time pass, so that reminders and timers fire, and then waits like <see cref="SettleAsync"/>.
     /// </summary>

@@ -75,11 +75,14 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             new SlotRoutes());
         (Client, _meter) = (access.Client, access.Meter);
         Messages = new FailedMessages(access.Client.Catalog, access.Router);
+        Workflows = new WorkflowInspector(access.Client.Catalog, access.Router);
     }
 
     public IActorClient Client { get; }
 
     public FailedMessages Messages { get; }
+
+    public WorkflowInspector Workflows { get; }
 
     public List<Exception> Failures { get; } = [];
 

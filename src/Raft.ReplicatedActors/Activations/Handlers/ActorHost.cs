@@ -46,6 +46,9 @@ internal sealed record ActorHost
     /// <summary>Learns how many messages the inboxes of the group's kinds have; none once the node has stopped.</summary>
     public Action<IReadOnlyList<InboxCounts>> OnInboxes { get; init; } = _ => { };
 
+    /// <summary>Learns how many workflows of a kind are paused in the group; none once the node has stopped.</summary>
+    public Action<string, long> OnPausedCount { get; init; } = (_, _) => { };
+
     /// <summary>The newest format that the process says it applies. A simulation lowers it for an earlier release.</summary>
     public int LatestFormat { get; init; } = Formats.Latest;
 

@@ -25,7 +25,8 @@ internal readonly struct WorkflowAlarms(ActorJob job)
         Set(OfDate, date);
         Set(
             OfLeader,
-            history!.Open.Any(step => step.IsRunning) ? Undated.ForNextLeader
+            state.Status == WorkflowStatus.Paused && history!.Open.Any(step => step.IsRunning) ? Undated.ForNextLeaderOfPaused
+            : history!.Open.Any(step => step.IsRunning) ? Undated.ForNextLeader
             : state.Status == WorkflowStatus.Paused ? Undated.ForOtherBuild((uint)state.PausedBy)
             : null);
     }

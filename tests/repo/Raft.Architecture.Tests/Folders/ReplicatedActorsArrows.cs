@@ -51,6 +51,7 @@ internal static class ReplicatedActorsArrows
         ("Inspection",
         [
             Arrows.Root, "Protocol", "Typed", "Ordering", "Search", "States", "Shapes", "Indexes", "Kinds", "Clients",
+            "Workflows",
         ]),
         ("Runtime",
         [
