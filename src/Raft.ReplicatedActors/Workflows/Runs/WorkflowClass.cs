@@ -46,7 +46,9 @@ internal sealed class WorkflowClass
         : null;
 
     /// <summary>Runs the constructor, which may throw anything.</summary>
-    public Workflow Create(AsyncServiceScope? scope) => (Workflow)_create(scope?.ServiceProvider!, arguments: null);
+    public Workflow Create(AsyncServiceScope? scope) => (Workflow)(scope is { } own
+        ? _create(own.ServiceProvider, arguments: null)
+        : _type.GetConstructor([])!.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null));
 
     /// <summary>Creates an object, so that a missing service is noticed at the start.</summary>
     /// <exception cref="ActorDefinitionException">One is missing.</exception>
