@@ -112,6 +112,8 @@
           href: operate/state-store.md
         - name: A faulty state machine
           href: operate/state-machine.md
+        - name: A paused workflow
+          href: operate/workflows.md
         - name: Add, remove or replace a node
           href: operate/members.md
         - name: Drain a node

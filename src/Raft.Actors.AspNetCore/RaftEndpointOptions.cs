@@ -92,8 +92,8 @@ public sealed class RaftEndpointOptions
     /// <summary>
     /// The replicated actors to show: the name that was passed to <c>WithReplicatedActors</c>. Their kinds, states and last
     /// commands are then mapped at <c>/api/kinds</c> and shown on the dashboard, whichever of their groups it belongs to. So are
-    /// their failed messages, at <c>/api/messages</c> and in the doctor's findings. Null, the default, shows none, because
-    /// whoever may use the API could read the states and the messages.
+    /// their failed messages and workflows, at <c>/api/messages</c>, at <c>/api/workflows</c> and in the doctor's findings. Null,
+    /// the default, shows none, because whoever may use the API could read the states and the messages.
     /// </summary>
     public string? Actors { get; set; }
 

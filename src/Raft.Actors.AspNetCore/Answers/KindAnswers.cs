@@ -40,6 +40,10 @@ internal sealed record KindAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailedMessageCountsAnswer? FailedMessages { get; init; }
 
+    [Description("For a class of workflows: the number of paused ones; otherwise absent.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? PausedWorkflows { get; init; }
+
     [Description("The indexes; absent if there are none.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<IndexAnswer>? Indexes { get; init; }
@@ -52,6 +56,7 @@ internal sealed record KindAnswer(
         kind.Name, kind.Actors, kind.Bytes, kind.CommandsPerMinute, CallsAnswer.Of(kind.Commands), CallsAnswer.Of(kind.Queries))
     {
         FailedMessages = FailedMessageCountsAnswer.Of(kind.FailedMessages),
+        PausedWorkflows = kind.IsWorkflow || kind.PausedWorkflows > 0 ? kind.PausedWorkflows : null,
         Indexes = kind.Indexes is [] ? null : [.. kind.Indexes.Select(index => IndexAnswer.Of(index, kind))],
         Projections = kind.Projections is [] ? null : [.. kind.Projections.Select(ProjectionAnswer.Of)],
     };

@@ -43,6 +43,10 @@ internal sealed record ReplicatedActorAnswer(
     [Description("The number of its failed messages, and of those behind them.")]
     public int InboxMessages { get; init; }
 
+    [Description("True if its kind is one of workflows, whose steps `getWorkflow` shows; otherwise absent.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsWorkflow { get; init; }
+
     [Description("The state with the names of enums in place of their numbers; absent if it has no enums.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? ReadableState { get; init; }
@@ -76,6 +80,7 @@ internal sealed record ReplicatedActorAnswer(
             actor.CommandsSince.Value)
         {
             InboxMessages = actor.InboxMessages,
+            IsWorkflow = actor.IsWorkflow,
             ReadableState = actor.ReadableState is { } readable ? Parse(readable) : null,
             LeaderAnswered = actor.HasLeaderAnswered,
             Running = actor.Running is { } running ? RunningCommandAnswer.Of(running) : null,

@@ -38,6 +38,7 @@ internal static class ActorFindings
         foreach (var finding in overview.Kinds.SelectMany(kind => IndexFindings.OfBuilds(kind).Concat(OfProjections(kind))))
             yield return finding;
 
+        foreach (var finding in OfWorkflows(overview)) yield return finding;
         var failed = overview.Kinds.SelectMany(OfKind).ToArray();
         foreach (var finding in failed) yield return finding;
         if (overview.SilentGroups.Count > 0) yield return Unchecked with { Groups = overview.SilentGroups };
@@ -50,6 +51,21 @@ internal static class ActorFindings
         {
             Groups = overview.AwaitingUpgrade,
         };
+    }
+
+    private static IEnumerable<Finding> OfWorkflows(ActorsOverview overview)
+    {
+        var workflows = new Topic("workflows");
+        KindOverview[] paused = [.. overview.Kinds.Where(kind => kind.PausedWorkflows > 0)];
+        foreach (var kind in paused)
+            yield return workflows.Warning(
+                $"{kind.Name} has {Readable.Count(kind.PausedWorkflows, "paused workflow")}.",
+                kind.IsWorkflow
+                    ? "Read the reasons with raft workflows --status paused. Deploy a fix, which resumes them, or remove the "
+                        + "cause and use raft workflows resume."
+                    : "This build lacks their class. Deploy a build that has it.");
+        if (paused is [] && overview.SilentGroups is [] && overview.Kinds.Any(kind => kind.IsWorkflow))
+            yield return workflows.Ok("No workflow is paused.");
     }
 
     private static IEnumerable<Finding> OfProjections(KindOverview kind) =>

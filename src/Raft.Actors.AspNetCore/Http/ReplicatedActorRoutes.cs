@@ -16,7 +16,7 @@ namespace Raft.Actors.AspNetCore.Http;
 internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
 {
     /// <param name="routes">The route group at the prefix of the API.</param>
-    /// <param name="allowChanges">Whether failed messages can be resent and discarded, and states imported.</param>
+    /// <param name="allowChanges">Whether failed messages and workflows can be changed, and states imported.</param>
     public void Map(IEndpointRouteBuilder routes, bool allowChanges)
     {
         routes.MapGet("/kinds", KindsAsync).Produces<KindsAnswer>().Documented(ReplicatedActorDocument.Kinds);
@@ -28,6 +28,7 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         routes.MapGet("/methods", MethodsAsync).Produces<MethodsAnswer>().Documented(ReplicatedActorDocument.Methods);
         new StateRoutes(inspector).Map(routes, allowChanges);
         new FailedMessageRoutes(inspector).Map(routes, allowChanges);
+        new WorkflowRoutes(inspector).Map(routes, allowChanges);
     }
 
     private async Task<IResult> KindsAsync(CancellationToken cancellationToken) =>

@@ -291,6 +291,7 @@ internal sealed class NodeApi : IDisposable
         IsOfLeaseOrLock(request) ? "lease list"
         : request.RequestUri!.OriginalString.StartsWith("/api/messages/", StringComparison.Ordinal) ? "messages"
         : AreaOf(request) == "kinds" ? "kinds"
+        : AreaOf(request) == "workflows" ? "workflows"
         : "status";
 
     private sealed record Outcome(HttpResponseMessage? Response, CommandFailedException? Failure);

@@ -80,6 +80,7 @@ internal static class RaftCommandLine
             (DrainCommand.Create(), "Move all replicas off a process of a service"),
             (EffectsCommand.Create(), "List or drop the effects that a service can't deliver"),
             (MessagesCommand.Create(), "List, resend or discard the failed messages of actors"),
+            (WorkflowsCommand.Create(), "List, show, resume, cancel or terminate workflows"),
             (ExportCommand.Create(openOutput), "Write the states of a kind of actors as JSON lines"),
             (ImportCommand.Create(openInput), "Give actors the states of JSON lines"),
             (TransferCommand.Create(), "Transfer leadership to another node"),

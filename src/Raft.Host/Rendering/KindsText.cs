@@ -33,6 +33,7 @@ internal static class KindsText
         ]));
         output.WriteLine($"since the start of {string.Join(", ", answer.Processes)}");
         WriteTrouble(output, answer);
+        WriteWorkflows(output, [.. answer.Kinds.Where(kind => kind.PausedWorkflows is not null)]);
         StatesText.WriteDerived(output, answer.Kinds);
         if (answer.Busiest.Count == 0) return;
         output.WriteLine();
@@ -52,6 +53,7 @@ internal static class KindsText
         var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : "no state, ";
         output.WriteLine(Readable.Printable(
             $"{actor.Kind} {actor.Name}: {state}group {actor.Group} at index {actor.Index}, version {actor.Version}"));
+        if (actor.IsWorkflow) output.WriteLine("It is a workflow: raft workflows show KIND ID has its steps.");
         RunningText.WriteChain(output, actor);
         if ((actor.ReadableState ?? actor.State) is { } json)
         {
@@ -121,6 +123,15 @@ internal static class KindsText
             where failed is not null
             select new TableRow(
                 Tone.Warning, kind.Kind, failed.Retrying, failed.Waiting, failed.Parked, failed.Behind, failed.Refused));
+    }
+
+    private static void WriteWorkflows(TextWriter output, KindAnswer[] kinds)
+    {
+        if (kinds.Length == 0) return;
+        output.WriteLine();
+        Terminal.WriteTable(output, ["WORKFLOWS", "#PAUSED"], kinds.Select(kind => new TableRow(
+            kind.PausedWorkflows > 0 ? Tone.Warning : Tone.Plain, kind.Kind, kind.PausedWorkflows)));
+        output.WriteLine("raft workflows lists them");
     }
 
     private static TableRow Row(string kind, string type, CallsAnswer calls) => new(

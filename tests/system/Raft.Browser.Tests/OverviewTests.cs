@@ -30,7 +30,7 @@ public sealed class OverviewTests(Dashboard dashboard, ActorService service) : I
     {
         await using var page = await dashboard.OpenAsync(Page, new() { ViewportSize = new() { Width = width, Height = height } });
 
-        await Expect(page.Views).ToHaveTextAsync(["Overview", "Actors", "Nodes", "Log"]);
+        await Expect(page.Views).ToHaveTextAsync(["Overview", "Actors", "Workflows", "Nodes", "Log"]);
         await Expect(page.Page.Locator("#summary")).ToHaveTextAsync("2 of 2 groups have a leader; 1 of 1 process is up.");
         foreach (var part in (string[])["#summary", "#kinds a", "#process-rows .role"])
             await Expect(page.Page.Locator(part)).ToBeInViewportAsync();

@@ -1,4 +1,5 @@
 // One replicated actor: what it runs, its state, its failed messages, its reminders and its last commands.
+import { addressOf } from "./address.js";
 import { get, parseAsWritten, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, renew, tableOf } from "./dom.js";
@@ -78,6 +79,7 @@ function partsOf(actor, state, failed) {
       + "except timers' ticks that stored nothing.";
   return [
     line(`${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`, "aside"),
+    ...(actor.isWorkflow && exists ? [linkToSteps(actor)] : []),
     ...(leaderAnswered ? [] : [line(`What it runs is unknown: ${silence}`, "problem")]),
     ...(running ? [heading("Running now"), chainOf(running)] : []),
     ...(exists ? titled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` })) : []),
@@ -91,6 +93,9 @@ function partsOf(actor, state, failed) {
 const heading = textContent => make("h4", { textContent });
 const line = (textContent, className = "") => make("p", { className, textContent });
 const cell = (textContent, className = "") => make("td", { className, textContent });
+
+const linkToSteps = ({ kind, name }) =>
+  make("p", {}, make("a", { href: addressOf("workflows", kind, name), textContent: "Show the steps of this workflow" }));
 
 const titled = (name, child) =>
   [heading(name), make("div", { className: "scroll", role: "region", "aria-label": name, tabIndex: 0 }, child)];

@@ -14,6 +14,7 @@ const sources = [
   ["actors", /^kinds\/[^/]+(\/search)?$/, "copy"],
   ["actor-kinds", /^kinds$/, "copy"],
   ["failed", /^(kinds|messages)$/, "copy"],
+  ["workflows", /^workflows(\/[^/]+\/timeline)?$/, "copy"],
   ["groups", /^groups$/],
   ["group-processes", /^groups$/],
   ["placement", /^placement$/],

@@ -26,7 +26,7 @@ export class Kinds {
     byId("kinds-about").before(this.#table.element);
     this.#derived.start();
     byId("actor-kinds").hidden = false;
-    poll(() => views.shows("actor-kinds"), () => this.#refresh(), pause);
+    poll(() => views.shows("actor-kinds") || views.shows("workflows"), () => this.#refresh(), pause);
   }
 
   async #refresh() {

@@ -30,6 +30,7 @@ import { offerThemes } from "./themes.js";
 import { nodeClock } from "./time.js";
 import { offersFor, viewsOf } from "./view-list.js";
 import { views } from "./views.js";
+import { Workflows } from "./workflows.js";
 
 offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
@@ -55,9 +56,12 @@ let warningsOfActors = [];
 function startActors() {
   const actors = new Actors();
   const failed = new FailedMessages();
+  const workflows = new Workflows();
   actors.start();
+  workflows.start();
   new Kinds(answer => {
     actors.takeKinds(answer.kinds);
+    workflows.takeKinds(answer.kinds);
     return failed.take(answer);
   }).start();
   new Running(warnings => {

@@ -26,6 +26,7 @@ export function viewsOf(offers) {
   return [
     ["overview", "Overview", offers.cluster, overview],
     ["actors", "Actors", offers.actors, ["actor-trouble", "actors", "failed", "running", "methods", "actor-kinds"]],
+    ["workflows", "Workflows", offers.actors, ["workflows"]],
     ["keys", "Keys", offers.store, [...head, "store", "transaction"]],
     ["locks", "Locks", offers.store, [...head, "locks", "leases"]],
     ["nodes", "Nodes", offers.allGroups, [...head, "nodes", "activity"]],

@@ -136,20 +136,12 @@ public sealed class FailedMessageRoutesTests(PrinterService service) : IClassFix
     public async Task The_command_line_discards_only_after_the_word_is_typed(string typed, int exitCode, int left)
     {
         var id = (await service.ParkAsync(typed, "one")).Id;
-        var input = Console.In;
-        Console.SetIn(new Typist(typed));
-        try
-        {
-            var printed = await CommandLine.ExpectAsync(
-                exitCode, ["messages", "discard", $"{id}", "--kind", "Printer", "--name", typed, "--node", $"{service.Url}ops"]);
 
-            Assert.Contains($"This ends the message {id} of Printer {typed} for good.", printed, StringComparison.Ordinal);
-            Assert.Equal(left, (await service.ListAsync(typed)).Count);
-        }
-        finally
-        {
-            Console.SetIn(input);
-        }
+        var printed = await Typist.AnswersAsync(typed, () => CommandLine.ExpectAsync(
+            exitCode, ["messages", "discard", $"{id}", "--kind", "Printer", "--name", typed, "--node", $"{service.Url}ops"]));
+
+        Assert.Contains($"This ends the message {id} of Printer {typed} for good.", printed, StringComparison.Ordinal);
+        Assert.Equal(left, (await service.ListAsync(typed)).Count);
     }
 
     [Theory]
@@ -190,10 +182,4 @@ public sealed class FailedMessageRoutesTests(PrinterService service) : IClassFix
 
     private Task<string> RunAsync(params string[] args) =>
         CommandLine.ExpectAsync(ExitCode.Done, [.. args, "--node", $"{service.Url}ops"]);
-
-    /// <summary>Never runs out, because a command of another test may read the console meanwhile.</summary>
-    private sealed class Typist(string word) : TextReader
-    {
-        public override string ReadLine() => word;
-    }
 }

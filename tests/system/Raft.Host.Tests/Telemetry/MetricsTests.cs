@@ -62,12 +62,13 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
             .ToArray();
 
         Assert.InRange(queries.Length, 15, 100);
-        var ofActors = Assert.Single(queries, query => query.Contains(Actors, StringComparison.Ordinal));
+        string[] ofActors = [.. queries.Where(query => query.Contains(Actors, StringComparison.Ordinal))];
+        Assert.Equal(2, ofActors.Length);
         var documented = await DocumentAsync("observe.md");
         Assert.All(
-            MetricName().Matches(ofActors).Concat(LabelName().Matches(ofActors)),
+            ofActors.SelectMany(query => MetricName().Matches(query).Concat(LabelName().Matches(query))),
             name => Assert.Contains($"`{name.Value}`", documented, StringComparison.Ordinal));
-        Assert.All(queries.Except([ofActors]), query =>
+        Assert.All(queries.Except(ofActors), query =>
         {
             var names = MetricName().Matches(query).Select(m => m.Value).ToArray();
             Assert.NotEmpty(names);

@@ -5,6 +5,7 @@ using Raft.Actors.Remote;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Workflows;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;
 using Xunit;
@@ -55,6 +56,12 @@ internal static class ActorExamples
         var account = await inspector.FindAsync("Account", "ann");
         var page = await inspector.Messages.ListAsync(new() { Status = FailedMessageStatus.Parked });
         await inspector.Messages.ResendAllAsync(new() { Kind = "Account", Status = FailedMessageStatus.Parked });
+    }
+
+    public static async Task ResumeAsync(ActorInspector inspector)
+    {
+        var page = await inspector.Workflows.ListAsync(new() { Status = WorkflowStatus.Paused });
+        await inspector.Workflows.ResumeAllAsync("Checkout");
     }
 
     public static void Test()
