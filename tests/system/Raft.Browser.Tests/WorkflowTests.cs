@@ -53,7 +53,7 @@ public sealed class WorkflowTests(Dashboard dashboard, WorkflowService service) 
         await service.Workflows.ResumeAsync("Checkout", "viewed");
         await service.WaitsAsync("viewed");
         await service.Actors.GetWorkflow<Purchase>("viewed").SignalAsync(new Refill());
-        await using var page = await dashboard.OpenAsync(new Uri(service.Url, "raft/#/actors/Checkout/viewed"));
+        await using var page = await dashboard.LoadAsync(new Uri(service.Url, "raft/#/actors/Checkout/viewed"), options: null);
 
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "Show the steps of this workflow" }).ClickAsync();
 
