@@ -85,11 +85,14 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
             new SlotRoutes());
         (Client, _meter, _catalog) = (access.Client, access.Meter, access.Client.Catalog);
         Messages = new FailedMessages(access.Client.Catalog, access.Router);
+        Workflows = new WorkflowInspector(access.Client.Catalog, access.Router);
     }
 
     public IActorClient Client { get; }
 
     public FailedMessages Messages { get; }
+
+    public WorkflowInspector Workflows { get; }
 
     public IReadOnlyList<Exception> Failures
     {
