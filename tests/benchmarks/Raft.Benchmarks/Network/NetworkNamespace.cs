@@ -13,7 +13,6 @@ internal static class NetworkNamespace
 
     /// <summary>Only what comes out of the device is delivered; all other TCP packets go into it.</summary>
     private const string Routes = $"""
-        link set lo up
         link set {Device} mtu 65535 txqueuelen 10000 up
         route add 127.0.0.1 dev {Device} src 127.0.0.1 table 100
         rule add pref 1 iif {Device} lookup local
@@ -36,12 +35,20 @@ internal static class NetworkNamespace
         if (inside.ExitCode != 0) throw new InvalidOperationException("The benchmark failed in its network namespace.");
     }
 
+    /// <summary>Switches on loopback, which is off in a new namespace.</summary>
+    /// <exception cref="InvalidOperationException">The namespace is not new, or can't be set up.</exception>
+    public static async Task OpenLoopbackAsync()
+    {
+        if (!string.IsNullOrWhiteSpace(await ChildProcess.ExpectAsync(["ip", "link", "show", "up"])))
+            throw new InvalidOperationException($"This network namespace is in use. Leave out {Entered.Name}.");
+        await ChildProcess.ExpectAsync(["ip", "link", "set", "lo", "up"]);
+    }
+
     /// <summary>Delays each TCP packet to 127.0.0.1 until this process ends.</summary>
     /// <exception cref="InvalidOperationException">The namespace is not new, or can't be set up.</exception>
     public static async Task DelayLoopbackAsync(TimeSpan delay)
     {
-        if (!string.IsNullOrWhiteSpace(await ChildProcess.ExpectAsync(["ip", "link", "show", "up"])))
-            throw new InvalidOperationException($"This network namespace is in use. Leave out {Entered.Name}.");
+        await OpenLoopbackAsync();
         await ChildProcess.ExpectAsync(["ip", "tuntap", "add", Device, "mode", "tun"]);
         foreach (var scope in (string[])["all", Device])
         {
