@@ -23,6 +23,7 @@ if (self is null)
 self.Configure(builder, "showcase");
 var postgres = builder.Configuration.GetConnectionString("Orders") ?? "";
 builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(postgres));
+builder.Services.AddSingleton<IPayments, PrintedPayments>();
 builder.UseRaft(raft => raft.AddActors(actors =>
 {
     actors.AddGame();
@@ -36,6 +37,7 @@ var app = builder.Build();
 app.MapGet("/", () => Results.LocalRedirect("~/raft/"));
 app.MapShop();
 app.MapOrders();
+app.MapCheckouts();
 app.MapHub<ChatHub>("/chat");
 app.MapGame();
 return await app.RunNodeAsync();

@@ -15,6 +15,9 @@ public interface IProduct : IActor
 
     Task Sell(long reservation);
 
+    /// <summary>Undoes a sale.</summary>
+    Task TakeBack(int count);
+
     [ReadOnly]
     Task<ProductState> GetStock();
 }
@@ -55,6 +58,8 @@ public sealed class Product : ReplicatedActor<ProductState>, IProduct
         State.Sold += count;
         Context.CancelReminder($"{reservation}");
     }
+
+    public async Task TakeBack(int count) => (State.Sold, State.Free) = (State.Sold - count, State.Free + count);
 
     public async Task<ProductState> GetStock() => State;
 

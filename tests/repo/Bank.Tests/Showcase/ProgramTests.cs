@@ -27,6 +27,7 @@ public sealed class ProgramTests : IDisposable
     {
         foreach (var url in _nodes.Urls) await ServiceProcesses.ReadyAsync(_http, url, _patience.Token);
         await ShopAsync();
+        await CheckOutAsync();
         await PlayAsync();
         await using var console = _nodes.StartClient("--room", "general", "--name", "ann");
         await ChatAsync(console);
@@ -43,6 +44,19 @@ public sealed class ProgramTests : IDisposable
         Assert.Equal("""{"item":{"product":"tea","count":2,"reservation":1}}""", await NextAsync(events, "ItemAdded"));
         await NextAsync(events, "CheckedOut");
         await AwaitAsync("products/tea", """{"free":1,"sold":2,"lastReservation":1,"reserved":{}}""");
+    }
+
+    private async Task CheckOutAsync()
+    {
+        await PostAsync("products/coffee?count=50");
+        await PostAsync("checkouts/1?customer=ann&product=coffee&count=20");
+        await PostAsync("checkouts/2?customer=eve&product=coffee&count=1");
+        await AwaitAsync("checkouts/1", """{"status":"Running","reason":null}""");
+        await PostAsync("checkouts/1/approval?granted=true");
+
+        Assert.Contains("charge", await _http.GetStringAsync($"{_nodes.Urls[1]}/checkouts/1/receipt", _patience.Token));
+        await AwaitAsync("checkouts/2", """{"status":"Undone","reason":"The card was declined."}""");
+        await AwaitAsync("products/coffee", """{"free":30,"sold":20,"lastReservation":2,"reserved":{}}""");
     }
 
     private async Task PlayAsync()
