@@ -22,8 +22,11 @@ internal sealed class WorkflowClass
             throw new ActorDefinitionException(
                 $"{type.Name} can't be created: it must not be abstract, and needs one public constructor, or one that is marked "
                 + "with [ActivatorUtilitiesConstructor].");
-        (_type, _create) = (type, ActivatorUtilities.CreateFactory(type, []));
-        _needsServices = constructors.Any(one => one.GetParameters().Length > 0);
+        (_type, _needsServices) = (type, constructors.Any(one => one.GetParameters().Length > 0));
+
+        // The factory of ActivatorUtilities demands a provider, even if it takes nothing from it.
+        var plain = _needsServices ? null : ConstructorInvoker.Create(constructors[0]);
+        _create = plain is null ? ActivatorUtilities.CreateFactory(type, []) : (_, _) => plain.Invoke();
         while (type.BaseType != typeof(Workflow)) type = type.BaseType!;
         StoredTypes = type.GenericTypeArguments;
     }

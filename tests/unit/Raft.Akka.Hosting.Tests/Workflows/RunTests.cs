@@ -24,6 +24,10 @@ public sealed class RunTests
     }
 
     [Fact]
+    public void A_workflow_needs_no_services() => Simulate.Actors(actors => actors.AddWorkflow<Doubler>())
+        .Test(async test => Assert.Equal(6, await test.Actors.GetWorkflow<Doubler>("a").RunAsync(3)));
+
+    [Fact]
     public void A_workflow_gets_to_its_end_through_failovers() => new Play(async (w, count) =>
         {
             for (var i = 0; i < count; i++) await w.Shelf.Take((await w.Do("x", seconds: 0.05)).Length);

@@ -48,6 +48,11 @@ public sealed class Script(Stage stage) : Workflow<int, string>
     protected override Task<string> Run(int input) => stage.Play.Body(this, input);
 }
 
+public sealed class Doubler : Workflow<int, int>
+{
+    protected override Task<int> Run(int input) => Step("double", (_, _) => Task.FromResult(2 * input));
+}
+
 public sealed record Note(string Text);
 
 /// <summary>What the processes of a test share.</summary>
