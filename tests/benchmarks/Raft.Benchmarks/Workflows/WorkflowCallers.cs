@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Raft.Host.Commands.Testing;
 
 namespace Raft.Benchmarks.Workflows;
@@ -18,8 +19,7 @@ internal sealed class WorkflowCallers(string[] urls) : IDisposable
     /// <exception cref="TimeoutException">It does not.</exception>
     public static async Task UntilAsync(Func<CancellationToken, Task> request, CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(PollInterval);
-        for (var end = DateTime.UtcNow + Patience; await timer.WaitForNextTickAsync(cancellationToken);)
+        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(PollInterval, cancellationToken))
         {
             try
             {
@@ -28,7 +28,7 @@ internal sealed class WorkflowCallers(string[] urls) : IDisposable
             }
             catch (HttpRequestException e)
             {
-                if (DateTime.UtcNow > end) throw new TimeoutException($"A system does not serve: {e.Message}", e);
+                if (clock.Elapsed > Patience) throw new TimeoutException($"A system does not serve: {e.Message}", e);
             }
         }
     }
