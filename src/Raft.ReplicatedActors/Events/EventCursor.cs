@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
@@ -14,7 +16,9 @@ namespace Raft.ReplicatedActors.Events;
 /// <param name="after">The position to begin at; null for the one at which the first query finds the actor.</param>
 internal sealed class EventCursor(string kind, string name, EventPosition? after)
 {
-    private readonly Dictionary<Type, NamedShape> _readers = [];
+    /// <summary>A shape takes reflection to build, and the wait for a workflow's result is a subscription of its own.</summary>
+    private static readonly ConditionalWeakTable<IRaftCodec, ConcurrentDictionary<Type, NamedShape>> Readers = [];
+
     private ShapeHistory _shapes = ShapeHistory.Empty;
     private IList<string> _gone = [];
 
@@ -71,8 +75,8 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
     /// <exception cref="ActorDefinitionException">The type would misread it.</exception>
     public void RequireShape(IRaftCodec codec, PublishedEvent published, Type type)
     {
-        if (!_readers.TryGetValue(type, out var reader))
-            _readers[type] = reader = NamedShape.Of(codec, ShapeRole.Event, "", type);
+        var reader = Readers.GetOrAdd(codec, static _ => [])
+            .GetOrAdd(type, static (read, codec) => NamedShape.Of(codec, ShapeRole.Event, "", read), codec);
         if (_shapes.FindMisreading(reader, published.Payload.Memory, published.Shape) is { } why)
             throw new ActorDefinitionException(why);
     }
