@@ -1,5 +1,4 @@
 using Raft.Actors.Tables;
-using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Storage;
 

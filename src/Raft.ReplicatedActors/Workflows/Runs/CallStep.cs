@@ -44,7 +44,7 @@ internal sealed class CallStep(ActorKind kind, Call call, ReadConsistency? consi
             if (step.HasFormerCall) sent.FirstCallId = step.FirstCallId;
         }
 
-        return new Attempt(step.Number, $"The call of {kind.Name}.{Began.Name}", sent, consistency);
+        return new Attempt(step.Number, $"the call of {kind.Name}.{Began.Name}", sent, consistency);
     }
 
     private static HistoryEntry BeginningOf(ActorKind kind, Call call, ReadConsistency? consistency)

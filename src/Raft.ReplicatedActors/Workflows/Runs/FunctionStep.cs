@@ -70,7 +70,7 @@ internal sealed class FunctionStep : AttemptRequest
     }
 
     public override StepAttempt NewAttempt(ActorJob job, OpenStep step) =>
-        new Attempt(this, step.Number, $"The step '{Began.Name}' of {job.Kind.Name}", step.Key)
+        new Attempt(this, step.Number, $"the step '{Began.Name}' of {job.Kind.Name}", step.Key)
         {
             Timeout = _timeout ?? job.Host.HandlerTimeout,
         };
