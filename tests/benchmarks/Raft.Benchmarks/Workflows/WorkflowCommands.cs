@@ -19,7 +19,7 @@ internal static class WorkflowCommands
         var command = new Command(
             "workflows",
             "Workflows of three empty steps over HTTP, on three nodes of Restate and on three processes of a service, in turn. "
-            + "Restate is fetched by npm, and needs Node.js 26. Both then run in a new network namespace, which needs root and ip.")
+            + "npm fetches Restate, which needs Node.js 26. Both run in a new network namespace, which needs root and ip.")
         {
             callers, alone, NetworkNamespace.Entered,
         };
@@ -87,7 +87,8 @@ internal static class WorkflowCommands
         }
     }
 
-    private static async Task FanOutAsync(WorkflowCluster cluster, int[] sizes, int rounds, TimeSpan limit, CancellationToken token)
+    private static async Task FanOutAsync(
+        WorkflowCluster cluster, int[] sizes, int rounds, TimeSpan limit, CancellationToken token)
     {
         var number = 0;
         var warmup = await Warmup.RunAsync(WarmAsync, () => cluster.CompiledAsync(token), limit);
