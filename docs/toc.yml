@@ -219,6 +219,8 @@
       href: design/actors.md
     - name: Handlers that await
       href: design/records.md
+    - name: Workflows
+      href: design/workflows.md
     - name: Stored values
       href: design/values.md
     - name: Shapes and migrations

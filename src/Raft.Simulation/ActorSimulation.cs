@@ -59,7 +59,11 @@ public sealed class ActorSimulation
     /// Runs a function in place of each attempt of a workflow's step. <see cref="Test"/> and <see cref="Run"/> fail if no
     /// step has used it. A later fake of the same step replaces it.
     /// </summary>
-    /// <example><code>.FakeStep&lt;Checkout&gt;("charge", (id, key) =&gt; $"charge of {id}")</code></example>
+    /// <example>
+    /// <code>
+    /// .FakeStep&lt;Checkout&gt;("charge", (id, key) =&gt; throw new ActorRefusedException("The card was declined."))
+    /// </code>
+    /// </example>
     /// <typeparam name="TWorkflow">The class, whose constructor still gets its services.</typeparam>
     /// <param name="name">The name of the step.</param>
     /// <param name="fake">
@@ -155,7 +159,6 @@ public sealed class ActorSimulation
     /// Replays exported workflows against this build, which runs no step and calls no actor. Add all actors that they call, and
     /// the <see cref="Services"/> of their constructors.
     /// </summary>
-    /// <example><code>Assert.Empty(simulation.Replay("checkouts.jsonl"));</code></example>
     /// <param name="files">Files from <c>raft export</c>, or with the lines of <c>ActorInspector.States.ExportAsync</c>.</param>
     /// <returns>The workflows that this build can't continue; none if all is well.</returns>
     /// <exception cref="ArgumentException">No file is given.</exception>

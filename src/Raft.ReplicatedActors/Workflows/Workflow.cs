@@ -149,6 +149,7 @@ public abstract class Workflow
 /// {
 ///     protected override async Task&lt;Receipt&gt; Run(Order order)
 ///     {
+///         // …
 ///         var charge = await Step("charge", (key, token) =&gt; payments.ChargeAsync(order.Total, key, token));
 ///         Undo(() =&gt; Step("refund", (key, token) =&gt; payments.RefundAsync(charge, key, token)));
 ///         return await Get&lt;IShipment&gt;(Id).Ship(charge);

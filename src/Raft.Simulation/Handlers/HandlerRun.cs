@@ -4,7 +4,8 @@ namespace Raft.Simulation.Handlers;
 /// <param name="runner">The runner of its process.</param>
 /// <param name="name">Returns its name, for errors.</param>
 /// <param name="isWatched">Whether it has yet to end, and the simulation sees all that it waits for.</param>
-internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Predicate<HandlerRun> isWatched) : SynchronizationContext
+internal sealed class HandlerRun(SimulatedRunner runner, Func<string> name, Predicate<HandlerRun> isWatched)
+    : SynchronizationContext
 {
     private static readonly AsyncLocal<HandlerRun?> Flowing = new();
 

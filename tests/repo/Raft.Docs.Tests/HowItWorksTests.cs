@@ -69,6 +69,6 @@ public sealed partial class HowItWorksTests
     [GeneratedRegex("""(?<message>\w+(Rpc|Event))>\(\s*"(?<manifest>\w+)",""")]
     private static partial Regex Format();
 
-    [GeneratedRegex(@"^\| `(?<manifest>\w\w)` \| `(?<message>\w+)` \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<manifest>\w{2,3})` \| `(?<message>\w+)` \|", RegexOptions.Multiline)]
     private static partial Regex FormatRow();
 }

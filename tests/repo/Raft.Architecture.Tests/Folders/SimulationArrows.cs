@@ -30,7 +30,7 @@ internal static class SimulationArrows
         ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Shelving", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Transacting", ["Engine", "Workloads", "Clusters", "Handlers"]),
-        ("Travelling", ["Engine", "Workloads", "Clusters", "Handlers", "Moving", "Backups"]),
+        ("Travelling", ["Engine", "Network", "Workloads", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
