@@ -50,6 +50,7 @@ internal static class Members
         ["System.Threading.Thread.Sleep"] = WorkflowRules.Timer,
         ["System.Threading.CancellationTokenSource.CancelAfter"] = WorkflowRules.Timer,
         ["System.Threading.Tasks.Task.WhenAny"] = WorkflowRules.Race,
+        ["System.Threading.Tasks.Task.IsCompleted"] = WorkflowRules.Polled,
         ["System.Threading.Tasks.Task.WhenEach"] = WorkflowRules.Race,
         ["System.Threading.Tasks.Task.WaitAsync"] = WorkflowRules.Race,
         ["System.Threading.Tasks.Task.Wait"] = WorkflowRules.Blocking,

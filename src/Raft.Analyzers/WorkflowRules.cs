@@ -9,6 +9,8 @@ internal static class WorkflowRules
 
     private const string EscapeTitle = "A workflow waits for something that its history lacks";
 
+    private const string CancellationTitle = "A workflow's catch or finally meets its cancellation";
+
     public static readonly DiagnosticDescriptor Differs =
         New("RAFT030", "A workflow uses a value that differs in a replay", "{0} differs when {1} is replayed; {2}");
 
@@ -57,6 +59,19 @@ internal static class WorkflowRules
 
     public static readonly DiagnosticDescriptor Misplaced =
         New("RAFT036", "A workflow is started or awaited where that can't work", "{0}");
+
+    public static readonly DiagnosticDescriptor Cleanup = New(
+        "RAFT037",
+        CancellationTitle,
+        "A cancellation of {1} would skip what this {0} awaits; call Undo after the step, and catch only ActorRefusedException");
+
+    public static readonly DiagnosticDescriptor Swallowed = New(
+        "RAFT037",
+        CancellationTitle,
+        "This catch would swallow the cancellation of {0}, and a failed step is never thrown; catch only ActorRefusedException");
+
+    public static readonly DiagnosticDescriptor Polled = Escape(
+        "{0} may miss a signal that the task takes later, so {1} would lose it; await the task, or use the timeout of Receive");
 
     private static DiagnosticDescriptor Escape(string message) => New(EscapeId, EscapeTitle, message);
 

@@ -29,13 +29,23 @@ internal sealed class CaptureCheck(CallGraph graph, WorkflowCode code)
             foreach (var uses in body.GroupBy(VariableOf, SymbolEqualityComparer.Default))
             {
                 if (uses.Key is not { } variable || Declares(function, variable)) continue;
-                var later = _assignments[variable].Except(body).ToArray();
+                var later = _assignments[variable].Concat(ChangesOf(uses, isStep)).Except(body).ToArray();
                 if (PlacesOf(function, variable).Any(place => later.Any(set => Overtakes(set, place, variable, isStep)))
                     && reported.Add(uses.First()))
                     report(WorkflowRules.Captured, uses.First().Where(), variable.Name, subject);
             }
         }
     }
+
+    /// <summary>An undo action may mean to see all that a collection gets later, but not another value of a member.</summary>
+    private IEnumerable<IOperation> ChangesOf(IGrouping<ISymbol?, IOperation> uses, bool isStep) =>
+        from use in code.Method
+        where uses.Key.Is(VariableOf(use))
+        let member = use.Parent is IMemberReferenceOperation part && part.IsAssigned() ? part : null
+        where member is null
+            ? isStep && use.IsChanged()
+            : uses.Any(read => read.Parent is IMemberReferenceOperation same && same.Member.Is(member.Member))
+        select member ?? use;
 
     private static ISymbol? VariableOf(IOperation use) =>
         use is ILocalReferenceOperation or IParameterReferenceOperation || use.IsOnThis() ? ValueFlow.Named(use) : null;

@@ -14,7 +14,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         WorkflowRules.Differs, WorkflowRules.Outside, WorkflowRules.Dropped, WorkflowRules.InStep, WorkflowRules.Lost,
-        WorkflowRules.Captured, WorkflowRules.Misplaced,
+        WorkflowRules.Captured, WorkflowRules.Misplaced, WorkflowRules.Cleanup,
     ];
 
     /// <inheritdoc/>
@@ -35,6 +35,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
         {
             new ValueCheck(graph, code).Examine(report);
             WaitCheck.Examine(code, report);
+            CleanupCheck.Examine(code, report);
             new StepCheck(graph, code).Examine(report);
             new CaptureCheck(graph, code).Examine(report);
         }

@@ -21,7 +21,6 @@ internal sealed class DryReplay(ActorCatalog catalog, IServiceProvider services,
     private const int MaxHangs = 3;
 
     private readonly Dictionary<ActorKind, int> _hangs = [];
-    private readonly Dictionary<(Type Workflow, string Signal), Type?> _signals = [];
 
     /// <exception cref="FormatException">The file is empty, or has a line that is not an exported workflow.</exception>
     public IEnumerable<ReplayProblem> ProblemsIn(string file)
@@ -96,11 +95,8 @@ internal sealed class DryReplay(ActorCatalog catalog, IServiceProvider services,
     private string? ProblemOf(ActorKind kind, HistoryEntry signal)
     {
         var name = signal.Name!;
-        if (!_signals.TryGetValue((kind.Actor, name), out var type)) type = _signals[(kind.Actor, name)] = SignalOf(kind, name);
-        if (type is null)
-            return name.AsSpan().ContainsAny('<', '[')
-                ? null
-                : $"This build has no class for its unread signal {name}: give a renamed one [StoredName(\"{name}\")].";
+        if (SignalClasses.Find(catalog, kind, name) is not { } type)
+            return SignalClasses.IsGone(catalog, kind, name) ? SignalClasses.Lacking(name) : null;
         try
         {
             typeof(WorkflowValues).GetMethod(nameof(WorkflowValues.Read))!.MakeGenericMethod(type).Invoke(
@@ -116,10 +112,4 @@ internal sealed class DryReplay(ActorCatalog catalog, IServiceProvider services,
             return e.Message;
         }
     }
-
-    /// <summary>A signal is stored without its namespace, so of several classes the one nearest to the workflow counts.</summary>
-    private Type? SignalOf(ActorKind kind, string name) =>
-        ProgramTypes.WithLocalName(name, catalog.Kinds.Select(one => one.Actor.Assembly))
-            .MaxBy(type => type.FullName.AsSpan().CommonPrefixLength(kind.Actor.FullName.AsSpan()))
-        ?? (name.All(char.IsLetterOrDigit) ? Type.GetType($"System.{name}") : null);
 }

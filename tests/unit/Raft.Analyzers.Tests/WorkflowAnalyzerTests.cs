@@ -89,6 +89,7 @@ public sealed class WorkflowAnalyzerTests
     [InlineData("await Task.WhenAny(Receive<Order>(), Delay(TimeSpan.FromDays(1)));", "timeout of Receive")]
     [InlineData("await foreach (var one in Task.WhenEach(stock.Take(1), stock.Take(2))) { }", "timeout of Receive")]
     [InlineData("await Receive<Order>().WaitAsync(TimeSpan.FromDays(1));", "timeout of Receive")]
+    [InlineData("var stop = Receive<Order>(); await stock.Take(1); if (stop.IsCompleted) await stop;", "timeout of Receive")]
     [InlineData("File.WriteAllText(\"a\", \"b\");", "into a Step")]
     [InlineData("await new HttpClient().GetStringAsync(\"a\");", "into a Step")]
     [InlineData("await pay.Charge(1);", "into a Step")]
@@ -100,6 +101,25 @@ public sealed class WorkflowAnalyzerTests
     [InlineData("await client.GetWorkflow<Child>(\"b\").StartAsync(1);", "workflow's Get")]
     public Task A_wait_that_the_history_would_lack_is_an_error(string body, string remedy, string members = "") =>
         ExpectAsync("RAFT031", remedy, body, members);
+
+    [Theory]
+    [InlineData("try { await stock.Take(1); } finally { await stock.Put(1); }")]
+    [InlineData("try { await stock.Take(1); } catch { await stock.Put(1); throw; }")]
+    [InlineData("try { await stock.Take(1); } catch (Exception) { }")]
+    [InlineData("try { await stock.Take(1); } catch (OperationCanceledException) { return 1; }")]
+    public Task A_catch_or_finally_that_meets_the_cancellation_is_an_error(string body) =>
+        ExpectAsync("RAFT037", "catch only ActorRefusedException", body);
+
+    [Theory]
+    [InlineData("try { await stock.Take(1); } catch (ActorRefusedException) { await stock.Put(1); }")]
+    [InlineData("try { await stock.Take(1); } catch (Exception) { throw; } finally { order.Count++; }")]
+    [InlineData("await Step(\"a\", async (k, t) => { try { await pay.Charge(1); } finally { await pay.Charge(2); } });")]
+    public Task Any_other_catch_or_finally_is_allowed(string body) => ExpectAsync("RAFT037", remedy: null, body);
+
+    [Theory]
+    [InlineData("while (Id == \"\") { order.Count = await stock.Take(1); Undo(() => stock.Put(order.Count)); }")]
+    [InlineData("var all = new List<int>(); var sent = Step(\"a\", (k, t) => pay.Charge(all)); all.Clear(); await sent;")]
+    public Task A_captured_object_that_changes_is_an_error(string body) => ExpectAsync("RAFT035", "copy", body);
 
     [Theory]
     [InlineData("_ = Step(\"a\", (k, t) => pay.Charge(1));")]

@@ -11,7 +11,7 @@ internal static class ConfigurationRule
     /// Settings that must match for safety: a lease is safe only if all nodes agree on them (dissertation §6.4.1).
     /// </summary>
     private static readonly string[] OfLeases =
-        ["raft.lease-reads", "raft.pre-vote", "raft.check-quorum", "raft.max-clock-drift", "raft.election-timeout-min"];
+        ["raft.pre-vote", "raft.check-quorum", "raft.max-clock-drift", "raft.election-timeout-min"];
 
     /// <summary>Settings that count only until the cluster is bootstrapped; from then on its log names the members.</summary>
     private static readonly string[] OfBootstrap = ["raft.members", "raft.bootstrap-expect"];
@@ -20,6 +20,7 @@ internal static class ConfigurationRule
     private static readonly string[] Common =
     [
         .. OfLeases,
+        "raft.lease-reads",
         "raft.election-timeout-max",
         "raft.heartbeat-interval",
         "raft.group",

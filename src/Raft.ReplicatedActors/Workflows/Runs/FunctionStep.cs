@@ -47,6 +47,8 @@ internal sealed class FunctionStep : AttemptRequest
         WorkflowRun run, string name, Func<string, CancellationToken, Task<T>> function, RetryPolicy? retry, TimeSpan? timeout)
     {
         ArgumentNullException.ThrowIfNull(function);
+        if (typeof(T).IsAssignableTo(typeof(Task)) || typeof(T).Name is "ValueTask" or "ValueTask`1")
+            throw run.Refuse($"has the step '{name}', whose function returns a task without awaiting it: add the await");
         var (values, id, subject) = (run.Values, run.Id, $"The result of the step '{name}'");
         var step = new FunctionStep(run, name, retry, timeout, async (fake, key, stop) => values.ToOutcome(
             fake is null ? await function(key, stop).ConfigureAwait(true) : As<T>(await fake(id, key, stop).ConfigureAwait(true)),

@@ -16,6 +16,8 @@ internal sealed class MethodThread(Func<string, Exception> refuse, Action<Except
     private readonly Queue<(SendOrPostCallback Callback, object? State)> _posted = new();
     private volatile int _thread;
 
+    public UncaughtExceptions Exceptions { get; } = new();
+
     public bool IsCurrent => _thread == Environment.CurrentManagedThreadId;
 
     public void Run(Action action)

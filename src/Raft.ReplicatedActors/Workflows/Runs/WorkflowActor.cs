@@ -55,6 +55,8 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
     public void Handle(SignalWorkflow signal)
     {
         RequireOpen("it takes no signal");
+        if (SignalClasses.IsGone(Job.Catalog, Job.Kind, signal.Name))
+            throw Outcomes.Unreadable($"{Name} takes no signal {signal.Name}, since its build has no such class.").ToException();
         Turn(turn =>
         {
             if (turn.History.UnreadCount >= MaxUnread || turn.IsTooLarge)

@@ -30,6 +30,9 @@ internal sealed class WorkflowRun
     private int _ids;
     private bool _isCancelled;
     private bool _isUndoing;
+
+    /// <summary>Whether a cancellation has kept a function or a call from beginning.</summary>
+    private bool _hasSkipped;
     private Problem? _mistake;
 
     /// <summary>An exception that has ended the method or an undo action, and what a forced cancellation continues.</summary>
@@ -70,6 +73,9 @@ internal sealed class WorkflowRun
 
     /// <summary>Why the workflow must pause; null if it need not.</summary>
     public Problem? Problem => Volatile.Read(ref _mistake) ?? _failure?.Problem;
+
+    /// <summary>Whether only another build can get past that, so that no undo action can run.</summary>
+    public bool NeedsOtherBuild => Volatile.Read(ref _mistake) is not null;
 
     /// <summary>Whether that is the refusal of a step, which an undo action has not caught.</summary>
     public bool IsUndoRefused => _isUndoing && _failure?.Problem.Cause is ActorRefusedException;
@@ -140,11 +146,14 @@ internal sealed class WorkflowRun
     /// <summary>The wait for a child that has started is never cancelled, since the child may yet succeed.</summary>
     public Task<HistoryEntry> BeginAsync(StepRequest request)
     {
+        // A loop that catches everything would never come to rest if this threw again.
+        if (NeedsOtherBuild) return request.Task;
         if (++_requests > _maxSteps)
-            throw Refuse(
-                $"has more than {_maxSteps} steps in one run: let a loop use ContinueWith, or spread the work over children");
+            throw Refuse(IsStopping && !_isUndoing
+                ? "keeps asking for steps although it is cancelled: catch only ActorRefusedException"
+                : $"has more than {_maxSteps} steps in one run: let a loop use ContinueWith, or spread the work over children");
         if (_isUndoing) request.Began = request.Began with { IsUndo = true };
-        if (IsStopping && !_isUndoing && request.Began.Type != StepType.Child) request.Cancel();
+        if (IsStopping && !_isUndoing && request.Began.Type != StepType.Child) Skip(request);
         else (request is AttemptRequest ? NewAttempts : NewWaits).AddLast(request);
         return request.Task;
     }
@@ -250,7 +259,13 @@ internal sealed class WorkflowRun
         foreach (var step in waits) _open.Remove(step);
         foreach (var wait in NewWaits.Where(one => one.IsWait).ToArray()) NewWaits.Remove(wait);
         NewAttempts.Clear();
-        foreach (var request in all) request.Cancel();
+        foreach (var request in all) Skip(request);
+    }
+
+    private void Skip(StepRequest request)
+    {
+        _hasSkipped |= !request.IsWait;
+        request.Cancel();
     }
 
     private async Task DriveAsync(HistoryEntry start)
@@ -260,8 +275,14 @@ internal sealed class WorkflowRun
         {
             var type = WorkflowClass.Of(_kind.Actor);
             var result = await type.Create(_scope = type.NewScope(_services)).RunAsync(this, start.Value!).ConfigureAwait(true);
-            if (End is null) Finish(new RunEnd(WorkflowStatus.Done, result), "returns");
-            return;
+            if (!_hasSkipped)
+            {
+                if (End is null) Finish(new RunEnd(WorkflowStatus.Done, result), "returns");
+                return;
+            }
+
+            // It has caught the cancellation, but some of its work is missing.
+            UndoReason = Cancelled;
         }
         catch (Exception e) when (e is ActorRefusedException || (e is OperationCanceledException && _isCancelled))
         {
@@ -282,6 +303,7 @@ internal sealed class WorkflowRun
     {
         CancelWaits();
         await (_settled = new TaskCompletionSource()).Task.ConfigureAwait(true);
+        if (_thread.Exceptions.Take() is { } hidden) await FailAsync(Threw("A branch", hidden)).ConfigureAwait(true);
         _isUndoing = true;
         while (_undo.TryPop(out var action))
         {
@@ -305,6 +327,7 @@ internal sealed class WorkflowRun
     {
         if (_open.Values.Concat(NewAttempts).Concat(NewWaits).FirstOrDefault(request => !request.IsWait) is { } left)
             Refuse($"{how} without having awaited {left.Began.Describe()}");
+        else if (_thread.Exceptions.Take() is { } hidden) Stop(Threw("A branch", hidden));
         else End = end;
     }
 }

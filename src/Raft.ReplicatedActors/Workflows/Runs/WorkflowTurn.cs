@@ -100,6 +100,11 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         Add(new HistoryEntry(EntryKind.Resumed, Now));
         state.Status = WorkflowStatus.Running;
         Load(withMethod: true);
+
+        // The failed steps would be given up for good, although nothing is undone yet.
+        if (isForced && Method is { NeedsOtherBuild: true, Problem.Why: var why })
+            throw new ActorRefusedException(
+                $"This build can't run its undo actions, so nothing was changed: deploy one that can, or terminate it. {why}");
     }
 
     public void Terminate()
@@ -148,7 +153,7 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
     {
         var method = Method!;
         bool MayGoOn() => method is { Problem: null, End: null } && !IsTooLarge;
-        if (History.Open.Any(step => step.LastFailure is not null)) return;
+        if (History.Open.Any(step => step.LastFailure is not null) || GoneSignal() is not null) return;
         for (var hasMoved = true; hasMoved && MayGoOn();)
         {
             while (method.NewWaits.First?.Value is { } wait && MayGoOn())
@@ -245,10 +250,15 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         : Method?.Problem is { } problem ? problem
         : History.Open.FirstOrDefault(step => step.LastFailure is not null) is { LastFailure: { } last } step
             ? new($"Step {step.Number}, {step.Began.Describe()}, has had its last attempt. {last.Text}")
-        : IsTooLarge && Method!.End is null
+        : Method!.End is null && GoneSignal() is { } signal ? new(SignalClasses.Lacking(signal))
+        : IsTooLarge && Method.End is null
             ? new($"The history of {job.Kind.Name} has grown beyond {Limit.Text}: let its steps return less, or let a loop use "
                 + "ContinueWith.")
         : null;
+
+    /// <summary>After a rename, the method would wait in vain for a signal that it has been sent.</summary>
+    private string? GoneSignal() => History.UnreadCount == 0 ? null : History.Unread.Where(one => one.Type != StepType.Child)
+        .Select(one => one.Name).Distinct().FirstOrDefault(name => SignalClasses.IsGone(job.Catalog, job.Kind, name!));
 
     private void End(WorkflowStatus status, string? reason)
     {

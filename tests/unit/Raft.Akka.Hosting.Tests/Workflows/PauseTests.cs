@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Workflows;
+using Raft.ReplicatedActors.Workflows.Runs;
 
 namespace Raft.Hosting.Tests.Workflows;
 
@@ -17,6 +18,7 @@ public sealed class PauseTests
         ["returns without having awaited the step 'a'"] = w => Task.FromResult(w.Do("a")),
         ["has 600002 bytes, and a workflow can keep 500 KiB"] = w => w.Work("a", _ => Task.FromResult(new string('x', 600_000))),
         ["has more than 10000 steps"] = w => Task.WhenAll(Enumerable.Range(0, 10_001).Select(_ => w.Do("a"))),
+        ["returns a task without awaiting it"] = w => w.Work("a", _ => Task.FromResult(Task.CompletedTask)),
         ["which no signal is exactly"] = w => w.Wait<IDisposable>(),
         ["await RunAsync, which runs it as a child"] = w => w.Other("b").GetResultAsync(),
         ["a RetryPolicy that drops it"] = w => w.Do("a", retry: RetryPolicy.Never),
@@ -114,6 +116,88 @@ public sealed class PauseTests
             Assert.Equal("9 in time", await flow.GetResultAsync());
         });
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_exception_that_hides_behind_the_refusal_of_another_branch_pauses(bool catchesRefusal)
+    {
+        var play = new Play(async (w, input) =>
+        {
+            async Task BookAsync()
+            {
+                await w.Do("hotel", seconds: 1);
+                throw new FormatException("Oops.");
+            }
+
+            w.Undo(() => w.Do("undo"));
+            var both = Task.WhenAll(w.Do("flight", then: () => throw new ActorRefusedException("No.")), BookAsync());
+            await (catchesRefusal ? Assert.ThrowsAsync<ActorRefusedException>(() => both) : both);
+            return "";
+        });
+        play.Test(async (test, flow) =>
+        {
+            await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+            await flow.PausedAsync("A branch of Script has thrown FormatException: Oops.");
+            Assert.Equal(["hotel"], play.Log);
+        });
+    }
+
+    [Fact]
+    public void An_exception_that_the_method_catches_does_not_pause() => new Play(async (w, input) =>
+    {
+        async Task<string> ParseAsync() => $"{int.Parse(await w.Do("x"), provider: null)}";
+        try
+        {
+            return await ParseAsync();
+        }
+        catch (FormatException)
+        {
+            return await w.Do("fallback");
+        }
+    }).Test(async (test, flow) => Assert.Equal("fallback", await flow.GetResultAsync()));
+
+    [Fact]
+    public void A_loop_that_swallows_its_cancellation_pauses() => new Play(async (w, input) =>
+    {
+        while (true) await Record.ExceptionAsync(() => w.Sleep(1));
+    }).Test(async (test, flow) =>
+    {
+        await flow.CancelAsync();
+        await flow.PausedAsync("keeps asking for steps although it is cancelled");
+    });
+
+    [Fact]
+    public void A_renamed_step_differs_and_no_force_gives_it_up()
+    {
+        var name = "charge";
+        var play = new Play(async (w, input) =>
+        {
+            await w.Do(name);
+            w.Undo(() => w.Do("refund"));
+            return await w.Do($"ship {await w.Wait<int>()}");
+        });
+        play.Test(async (test, flow) =>
+        {
+            name = "pay";
+            await flow.SignalAsync(1);
+            await flow.PausedAsync("step 1 was the step 'charge', and this build asks for the step 'pay'");
+            await test.OrderAsync(WorkflowOrder.ForceCancel).RefusedAsync("nothing was changed");
+            name = "charge";
+            await test.OrderAsync(WorkflowOrder.Resume);
+            Assert.Equal("ship 1", await flow.GetResultAsync());
+        });
+    }
+
+    [Fact]
+    public void A_signal_whose_class_the_build_lacks_is_not_taken() => new Play(async (w, _) => $"{await w.WaitFor(1)}")
+        .Test(async (test, flow) =>
+        {
+            var signal = new SignalWorkflow("NoteOfOld", WorkflowValues.Of(owner: null).WriteSignal(new Note("x")));
+            var failure = await Assert.ThrowsAsync<ActorFailedException>(
+                () => test.Actors.TellAsync<ActorOf<Script>>("a", signal, key: null, default));
+            Assert.Contains("takes no signal NoteOfOld", failure.Message, StringComparison.Ordinal);
+        });
 
     [Fact]
     public void A_signal_that_comes_too_late_for_a_paused_wait_does_not_count()

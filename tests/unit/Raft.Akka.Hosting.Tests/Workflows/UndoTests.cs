@@ -111,6 +111,24 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public void A_method_that_swallows_the_cancellation_of_a_step_is_undone_all_the_same()
+    {
+        var play = new Play(async (w, input) =>
+        {
+            await w.Do("charge", seconds: 10);
+            w.Undo(() => w.Do("refund"));
+            await Record.ExceptionAsync(() => w.Do("ship"));
+            return "";
+        });
+        play.Test(async (test, flow) =>
+        {
+            await flow.CancelAsync();
+            await flow.GetResultAsync().RefusedAsync("was cancelled");
+            Assert.Equal(["charge", "refund"], play.Log);
+        });
+    }
+
+    [Fact]
     public void A_workflow_that_is_cancelled_during_its_last_step_is_done() =>
         new Play((w, _) => w.Do("last", seconds: 10)).Test(async (test, flow) =>
         {
