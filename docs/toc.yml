@@ -45,6 +45,8 @@
           href: actors/failed-messages.md
         - name: Subscriptions
           href: actors/subscriptions.md
+        - name: Topics
+          href: actors/topics.md
         - name: Request context and filters
           href: actors/context.md
         - name: Test actors

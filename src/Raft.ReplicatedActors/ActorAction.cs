@@ -98,6 +98,11 @@ internal sealed record ChangeSubscribers(ICommand Change) : ActorAction;
 /// <param name="Id">The id of the subscription, which tells it from earlier ones between actors with the same names.</param>
 internal sealed record ChangePublishers(Type Actor, string Name, string Event, bool IsOn, long Id = 0) : ActorAction;
 
+/// <summary>A message of a topic, which is already written.</summary>
+/// <param name="Effect">The <c>ActorEffect</c>; null if the message is sent later.</param>
+/// <param name="Shape">The id of a shape that the group must record for it; 0 for none.</param>
+internal sealed record PassEvent(object? Effect, ulong Shape = 0) : ActorAction;
+
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect
 {

@@ -5,7 +5,7 @@ namespace Raft.ReplicatedActors;
 /// <summary>What the name of an actor may be.</summary>
 internal static class ActorName
 {
-    private const int MaxLength = 255;
+    public const int MaxLength = 255;
 
     /// <summary>Says what is wrong with a name; null if nothing is.</summary>
     public static string? ProblemOf(string name) => name.Length is > 0 and <= MaxLength

@@ -23,10 +23,11 @@ internal sealed record EventLimits(int Count, int Bytes, TimeSpan Age)
         : this;
 
     /// <exception cref="ActorDefinitionException">The event is too large.</exception>
-    public static PublishedEvent RequireSize(PublishedEvent written) => written.Payload.Length <= MaxEventBytes
-        ? written
-        : throw new ActorDefinitionException(
-            $"The event {written.Type} has {written.Payload.Length} bytes; at most {MaxEventBytes} are allowed.");
+    public static void RequireSize(string type, int bytes)
+    {
+        if (bytes > MaxEventBytes)
+            throw new ActorDefinitionException($"The event {type} has {bytes} bytes; at most {MaxEventBytes} are allowed.");
+    }
 
     /// <summary>Collects what a handler has published; null if there is nothing.</summary>
     /// <exception cref="ActorDefinitionException">No subscriber could get all of it.</exception>

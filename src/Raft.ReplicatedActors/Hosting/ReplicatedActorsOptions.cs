@@ -14,6 +14,8 @@ using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Storage;
+using Raft.ReplicatedActors.Topics;
+using Raft.ReplicatedActors.Typed;
 using Raft.ReplicatedActors.Workers;
 using Raft.ReplicatedActors.Workflows;
 using Raft.ReplicatedActors.Workflows.Runs;
@@ -339,12 +341,16 @@ public sealed class ReplicatedActorsOptions
     /// </exception>
     internal ActorCatalog ToCatalog(bool learnsGroups = false)
     {
-        Assembly[] assemblies = [.. _kinds.Select(kind => kind.Actor.Assembly).Distinct()];
-        if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
+        var declared = _kinds.SelectMany(kind => kind.Actor.GetInterfaces().Where(ActorInterface.Is).Prepend(kind.Actor));
+        Assembly[] assemblies = [.. declared.Select(type => type.Assembly).Where(one => one != GetType().Assembly).Distinct()];
+        if (_kinds.Exists(kind => kind.IsSubscriber || kind.TopicEvents is not null))
+            _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect))
             .Concat(_kinds.Where(kind => kind.IsWorkflow).SelectMany(kind => WorkflowClass.Of(kind.Actor).StoredTypes));
         if (Codec is not JsonRaftCodec && _kinds.Find(kind => kind.IsWorkflow) is { } workflow)
             throw new ActorDefinitionException($"{workflow.Name} is a workflow, whose history needs the JSON codec.");
+        if (Codec is not JsonRaftCodec && _kinds.Find(kind => kind.TopicEvents is not null) is { } topic)
+            throw new ActorDefinitionException($"{topic.Name} is a topic, whose subscriptions need the JSON codec.");
         foreach (var type in _kinds.Select(kind => kind.Actor).Concat(types)) HotReload?.Watch(type);
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
         var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();
@@ -352,6 +358,7 @@ public sealed class ReplicatedActorsOptions
             throw new ActorDefinitionException(
                 $"The migration from {stray.From.Name} leads to {stray.To.Name}, which is not the state of an added actor.");
         var catalog = NewCatalog(learnsGroups);
+        ImplicitSubscribers.Connect(catalog);
 
         // A wrong [StateVersion] must stop the start, not each call.
         foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);

@@ -21,6 +21,8 @@ internal sealed class StateImporter(ActorCatalog catalog, Router router, ActorKi
     {
         if (kind.IsWorkflow)
             throw new ArgumentException($"{kind.Name} is a workflow, which can't go on from its state alone: restore a backup.");
+        if (kind.TopicEvents is not null)
+            throw new ArgumentException($"{kind.Name} is a topic, which can't go on from its state alone: restore a backup.");
         var (actors, stored) = (Read(lines), 0);
         if (options.IsDryRun) return new ImportResult(actors.Count, Stored: 0, Skipped: 0);
         await router.Count.RequireAsync(stop).ConfigureAwait(false);

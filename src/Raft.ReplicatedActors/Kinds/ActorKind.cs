@@ -1,7 +1,9 @@
 using System.Reflection;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
 using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -15,6 +17,7 @@ internal sealed class ActorKind
     private DerivedEvents? _derived;
     private volatile string? _misplaced;
     private bool _hasHadLargeState;
+    private bool _isInClient;
     private ActorKind(Type actor)
     {
         var own = RunsInAttribute.Of(actor);
@@ -22,6 +25,8 @@ internal sealed class ActorKind
         (_byType, IsWorkflow) = (HandlerFinder.Find(own), own != actor);
         _byName = new HandlerNames(_byType.Values);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
+        TopicEvents = _byType.Keys.FirstOrDefault(type => type.IsAssignableTo(typeof(IPublishCall)))?.GenericTypeArguments[0];
+        if (TopicEvents is not null) _derived = new DerivedEvents(actor, _byType.Values, []);
     }
 
     /// <summary>The class; in a client, it may be an interface.</summary>
@@ -29,6 +34,12 @@ internal sealed class ActorKind
 
     /// <summary>Whether that is a workflow, whose handlers and state are the library's.</summary>
     public bool IsWorkflow { get; }
+
+    /// <summary>The type of its events if it is a topic; otherwise null.</summary>
+    public Type? TopicEvents { get; }
+
+    /// <summary>For a topic: the kinds whose actors subscribe by having its name, each from a version of the program on.</summary>
+    public IReadOnlyList<(ActorKind Kind, int Since)> ImplicitSubscribers { get; set; } = [];
 
     /// <summary>Whether the source generator has found the class, and the program has not added it itself.</summary>
     public bool IsDiscovered { get; set; }
@@ -48,7 +59,8 @@ internal sealed class ActorKind
     public int Since { get; }
 
     /// <summary>The types of what the log and the snapshots have of such actors.</summary>
-    public IEnumerable<Type> StoredTypes => _byType.Values.SelectMany(handler => handler.Types).Append(Factory.StateType);
+    public IEnumerable<Type> StoredTypes => _byType.Values.Where(handler => !DerivedEvents.IsAlwaysDerived(handler))
+        .SelectMany(handler => handler.Types).Append(Factory.StateType);
 
     public ActorFactory Factory => _factory ?? throw new InvalidOperationException($"A client can't create a {Name}.");
 
@@ -91,7 +103,7 @@ internal sealed class ActorKind
 
     /// <summary>The kind in a process that only sends messages, and may lack what the actor's constructor needs.</summary>
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
-    public static ActorKind ForClient(Type actor, string name) => new(actor) { Name = name };
+    public static ActorKind ForClient(Type actor, string name) => new(actor) { Name = name, _isInClient = true };
 
     /// <summary>Returns a message to an actor of this kind, as it is in the log.</summary>
     /// <param name="codec">Writes the message.</param>
@@ -102,22 +114,45 @@ internal sealed class ActorKind
     public Call CallOf(IRaftCodec codec, string name, object message, bool isQualified = false)
     {
         var handler = HandlerOf(message.GetType());
-        return new Call
+        return message is IPublishCall publish
+            ? Publishing(codec, name, handler, publish, isQualified)
+            : CallOf(codec, name, handler, message, isQualified);
+    }
+
+    private Call CallOf(IRaftCodec codec, string name, MessageHandler handler, object message, bool isQualified) => new()
+    {
+        Kind = Name,
+        Name = name,
+        Type = handler.Name,
+        FullType = isQualified ? handler.FullType : "",
+        Message = UnsafeByteOperations.UnsafeWrap(handler.Encode(codec, message)),
+    };
+
+    /// <summary>An event that its topic could never take fails here: as a message, it would hold up those behind it.</summary>
+    private Call Publishing(IRaftCodec codec, string name, MessageHandler handler, IPublishCall publish, bool isQualified)
+    {
+        var value = publish.Event ?? throw new ActorDefinitionException($"An event of {Name} can't be null.");
+        object message = publish;
+        var isDerived = !StateCodec.Of(codec).KeepsClass(TopicEvents!, value.GetType());
+        if (isDerived)
         {
-            Kind = Name,
-            Name = name,
-            Type = handler.Name,
-            FullType = isQualified ? handler.FullType : "",
-            Message = UnsafeByteOperations.UnsafeWrap(handler.Encode(codec, message)),
-        };
+            handler = _derived!.ForPublishing(handler, value.GetType(), _isInClient) ?? throw new ActorDefinitionException(
+                $"{Name} can't take a {value.GetType().Name}: declare that class in the assembly of {TopicEvents!.Name}, or in "
+                + "one with an actor or its interface, under a name of its own.");
+            message = Activator.CreateInstance(handler.Message, value)!;
+        }
+
+        var call = CallOf(codec, name, handler, message, isQualified || isDerived);
+        EventLimits.RequireSize(value.GetType().Name, call.Message.Length);
+        return call;
     }
 
     /// <summary>Adds the handler by which other actors subscribe, before there is a catalog.</summary>
     /// <param name="assemblies">Those of all actors, which know the classes of events.</param>
     public void TakeSubscribers(Assembly[] assemblies)
     {
-        if (TakesSubscribers || IsWorkflow) return;
-        _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
+        if (IsWorkflow) return;
+        if (!TakesSubscribers) _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
         _byName = new HandlerNames(_byType.Values);
         _derived = new DerivedEvents(Actor, _byType.Values, assemblies);
     }

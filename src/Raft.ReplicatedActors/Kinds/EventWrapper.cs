@@ -32,11 +32,10 @@ internal abstract class EventWrapper
             : null;
 
     /// <summary>Returns the full name of the event in that of a message; null for any other message.</summary>
-    public static string? EventIn(string full)
+    public static string? EventIn(string full, string method = nameof(IActorSubscriber<>.OnEventAsync))
     {
-        const string Prefix = $"{nameof(IActorSubscriber<>.OnEventAsync)}<";
-        if (!full.StartsWith(Prefix, StringComparison.Ordinal) || !full.EndsWith('>')) return null;
-        var (start, depth) = (Prefix.Length, 0);
+        if (!full.StartsWith($"{method}<", StringComparison.Ordinal) || !full.EndsWith('>')) return null;
+        var (start, depth) = (method.Length + 1, 0);
         for (var at = start; at < full.Length; at++)
         {
             depth += full[at] is '<' or '[' ? 1 : full[at] is '>' or ']' ? -1 : 0;

@@ -24,7 +24,9 @@ internal static class HandlerFinder
             throw new ActorDefinitionException(
                 $"{actor.Name} handles nothing: implement an interface that derives from IActor, or add a public method Handle "
                 + "with a command (ICommand<T>) or query (IQuery<T>).");
-        if (takesSubscribers)
+        if (!actor.IsInterface && found.Exists(one => one.Message.IsAssignableTo(typeof(IPublishCall))))
+            found.AddRange(OfTopic(actor, hooks));
+        else if (takesSubscribers)
             found.Add((new(Subscription) { FollowsWait = hooks.MayWaitInActivation }, typeof(ChangeSubscription)));
         var (handlers, names) = (new Dictionary<Type, MessageHandler>(), new HashSet<string>(StringComparer.Ordinal));
         StoredName[] all = [.. found.Select(one => StoredName.Of(one.Message))];
@@ -41,13 +43,29 @@ internal static class HandlerFinder
         return handlers;
     }
 
+    /// <summary>A method of the program could publish past a topic's subscribers, or delete them.</summary>
+    private static IEnumerable<(HandlerMethod Method, Type Message)> OfTopic(Type actor, ActorHooks hooks)
+    {
+        if (hooks.HasActivation || hooks.HasDeactivation || OfRecords(actor, hooks).Any()
+            || ActorInterface.AllOf(actor).SelectMany(one => one.Methods).Any(one => !IsOfLibrary(actor, one.Method)))
+            throw new ActorDefinitionException(
+                $"{actor.Name} is a topic, so it must derive from Topic<TEvent> and have no handlers or hooks of its own: move "
+                + "them to an actor that subscribes to it.");
+        return actor.GetMethods(BindingFlags.Instance | BindingFlags.NonPublic)
+            .Where(method => method.Name == MethodName && method.Module == Subscription.Module)
+            .Select(method => (new HandlerMethod(method), method.GetParameters()[0].ParameterType));
+    }
+
+    private static bool IsOfLibrary(Type actor, MethodInfo declared) =>
+        !actor.IsInterface && ImplementationOf(actor, declared).Module == Subscription.Module;
+
     private static IEnumerable<(HandlerMethod Method, Type Message)> OfInterfaces(Type actor, ActorHooks hooks)
     {
         foreach (var (declared, message) in ActorInterface.AllOf(actor).SelectMany(one => one.Methods))
         {
             var method = new HandlerMethod(ImplementationOf(actor, declared), declared)
             {
-                NeverWaits = hooks.NeverWaits(declared.Name),
+                NeverWaits = hooks.NeverWaits(declared.Name) || IsOfLibrary(actor, declared),
                 FollowsWait = hooks.MayWaitInActivation,
                 IsRelay = hooks.IsRelay(declared.Name),
                 IsSetter = hooks.IsSetter(declared.Name),

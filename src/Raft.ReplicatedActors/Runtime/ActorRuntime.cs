@@ -140,6 +140,7 @@ internal sealed class ActorRuntime : ISetHost
             DrainTime = DrainTimeOf(services),
             OnRehearsalFailed = _actors.OnRehearsalFailed,
             HeldDeliveries = _actors.HeldDeliveries,
+            TopicBatch = _actors.TopicBatch,
             Heap = _actors.Heap,
             OnLeading = number == 0 ? Project : _ => { },
             Services = services,

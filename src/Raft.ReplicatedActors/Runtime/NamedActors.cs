@@ -45,5 +45,8 @@ internal sealed record NamedActors(string Name, ActorCatalog Catalog, IReadOnlyD
     /// <inheritdoc cref="ActorHost.HeldDeliveries"/>
     public int HeldDeliveries { get; init; } = ActorHost.DefaultHeldDeliveries;
 
+    /// <inheritdoc cref="ActorHost.TopicBatch"/>
+    public int TopicBatch { get; init; } = ActorHost.DefaultTopicBatch;
+
     public MoveLimits MoveLimits { get; init; } = MoveLimits.Default;
 }

@@ -143,7 +143,9 @@ public abstract class ActorProxy<TActor> : ActorProxy
         if (Options.Recorded is not null || Caller is not { } caller) return Command(command, cancellationToken);
         RequireNoKey();
         if (Options.Client is { } own) caller.Scope?.OnCallThrough(own, isMessage: true);
-        caller.Add(new TellActor(typeof(TActor), Name, command), isOneWayCall: true);
+
+        // An event is never sent ahead: all its subscribers would learn of a command that may yet fail.
+        caller.Add(new TellActor(typeof(TActor), Name, command), isOneWayCall: command is not IPublishCall);
         return Task.CompletedTask;
     }
 

@@ -157,6 +157,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         Workflows = new() { KeepFor = program.Catalogs.Options.KeepWorkflowsFor, Evicts = process.Number % 2 == 0 },
         MaxActiveActors = MaxActive[process.Number % MaxActive.Length],
         HeldDeliveries = process.Number % 3,
+        TopicBatch = 1 + (process.Number % 3 * 2),
         Heap = process.Number % 2 == 0 ? HeapBudget.Ample : new HeapBudget(1L << 50) { Max = SmallBudget },
     };
 

@@ -37,6 +37,7 @@ internal sealed class TestWorkload(ActorProgram program, List<Exception> failure
         MaxActiveActors = _options.MaxActiveActors,
         OnRehearsalFailed = differences.Add,
         HeldDeliveries = ActorHost.DefaultHeldDeliveries,
+        TopicBatch = ActorHost.DefaultTopicBatch,
         Heap = HeapBudget.Ample,
 
         // Their polls would be nearly all the work of a simulated day.

@@ -51,7 +51,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     public EffectDelivery(RaftSettings settings, DeliverEffects effects)
     {
         (_settings, _deliver, _calls, _laneOf) = (settings, effects.Deliver, effects.Calls, effects.LaneOf);
-        _lanes = new EffectLanes(maxWindow: Math.Max(1, settings.MaxEffectsInProgress / 2));
+        var places = settings.MaxEffectsInProgress;
+        _lanes = new EffectLanes(maxWindow: Math.Max(1, places / 2), maxFollowers: places - (places / 4));
         _retries = new EffectRetries(settings.EffectRetryInterval, settings.EffectBackoffMax, settings.EffectTimeout);
         _window = NewWindow();
         Receive<NodeHasRole>(OnRoleChanged);

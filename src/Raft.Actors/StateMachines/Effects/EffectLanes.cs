@@ -11,13 +11,20 @@ internal readonly record struct EffectLane(string Name, bool IsBarrier = false);
 /// lets one more follow, as in TCP's slow start. Pure.
 /// </summary>
 /// <param name="maxWindow">The number of effects of one lane that can be under way.</param>
-internal sealed class EffectLanes(int maxWindow)
+/// <param name="maxFollowers">
+/// The number of effects that can be under way behind another of their lanes. Those lanes share it equally. A slow receiver keeps
+/// each place for long, so without this limit a few of them would take all places.
+/// </param>
+internal sealed class EffectLanes(int maxWindow, int maxFollowers = int.MaxValue)
 {
     private readonly Dictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
     private readonly Dictionary<Guid, LinkedListNode<Entry>> _entries = [];
 
     /// <summary>The lanes that may have an effect to send. They take turns.</summary>
     private readonly Queue<Lane> _ready = new();
+
+    /// <summary>The effects that are under way behind another of their lanes, and the lanes that have such effects.</summary>
+    private (int Effects, int Lanes) _followers;
 
     private enum Stage
     {
@@ -54,8 +61,8 @@ internal sealed class EffectLanes(int maxWindow)
         while (_ready.TryDequeue(out var lane))
         {
             lane.IsReady = false;
-            if (NextOf(lane) is not { Value: var entry } node) continue;
-            entry.Stage = Stage.UnderWay;
+            if (!HasShare(lane) || NextOf(lane) is not { Value: var entry } node) continue;
+            Set(entry, Stage.UnderWay);
             MarkReady(lane);
             return node.Previous?.Value.Effect is { } previous
                 ? entry.Effect with { After = (previous.Id, previous.Due) }
@@ -71,7 +78,7 @@ internal sealed class EffectLanes(int maxWindow)
     {
         if (!_entries.TryGetValue(id, out var node)) return false;
         var entry = node.Value;
-        entry.Stage = node.Previous is null ? Stage.Failed : Stage.Waiting;
+        Set(entry, node.Previous is null ? Stage.Failed : Stage.Waiting);
         (entry.Effect, entry.Lane.Window) = (entry.Effect with { IsRepeated = true }, 1);
         return entry.Stage == Stage.Waiting;
     }
@@ -81,6 +88,7 @@ internal sealed class EffectLanes(int maxWindow)
     {
         if (!_entries.Remove(id, out var node)) return;
         var lane = node.Value.Lane;
+        Set(node.Value, Stage.Waiting);
         Bytes -= node.Value.Effect.Payload.Length;
         lane.Entries.Remove(node);
         lane.Window = Math.Min(lane.Window + 1, maxWindow);
@@ -99,7 +107,7 @@ internal sealed class EffectLanes(int maxWindow)
 
     public void Clear()
     {
-        Bytes = 0;
+        (Bytes, _followers) = (0, default);
         _lanes.Clear();
         _entries.Clear();
         _ready.Clear();
@@ -117,6 +125,19 @@ internal sealed class EffectLanes(int maxWindow)
         return null;
     }
 
+    /// <summary>A lane without a share has an effect under way, whose end gives it another turn.</summary>
+    private bool HasShare(Lane lane) => lane.UnderWay == 0 || (_followers.Effects < maxFollowers
+        && lane.UnderWay <= maxFollowers / (_followers.Lanes + (lane.UnderWay == 1 ? 1 : 0)));
+
+    private void Set(Entry entry, Stage stage)
+    {
+        var (lane, before) = (entry.Lane, Math.Max(0, entry.Lane.UnderWay - 1));
+        lane.UnderWay += (stage == Stage.UnderWay ? 1 : 0) - (entry.Stage == Stage.UnderWay ? 1 : 0);
+        entry.Stage = stage;
+        var after = Math.Max(0, lane.UnderWay - 1);
+        _followers = (_followers.Effects + after - before, _followers.Lanes + Math.Sign(after) - Math.Sign(before));
+    }
+
     private void MarkReady(Lane lane)
     {
         if (!lane.IsReady) _ready.Enqueue(lane);
@@ -130,6 +151,8 @@ internal sealed class EffectLanes(int maxWindow)
         public LinkedList<Entry> Entries { get; } = new();
 
         public int Window { get; set; }
+
+        public int UnderWay { get; set; }
 
         public bool IsReady { get; set; }
     }

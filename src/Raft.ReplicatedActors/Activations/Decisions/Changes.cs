@@ -104,7 +104,7 @@ internal static class Changes
 
         // A one-way call that has failed ahead of the commit has grown by what names that attempt.
         if (sent?.Call is { FirstCallId.IsEmpty: false } grown) job.Sequencer.Outbox.RequireFit(job.Key, grown);
-        var effect = sent is null ? null : Sign(job, sent, isToActor: action is TellActor);
+        var effect = sent is null ? null : Sign(job, sent, action is TellActor or PassEvent, isTraced: action is not PassEvent);
         switch (action)
         {
             case SetReminder set:
@@ -122,6 +122,7 @@ internal static class Changes
                 change.Steps.Add(DatedReminders.Set(every.Reminder, job.UtcNow + every.Period, every.Period, own!));
                 break;
             case TellActor when written.IsSent: break;
+            case PassEvent when effect is null: break;
             case StartTimer start:
                 (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, own)
                 {
@@ -151,9 +152,9 @@ internal static class Changes
     private static void Send(ActorJob job, ActorChange change, ActorEffect message) =>
         change.Steps.Add(new ActorStep { Emit = Sign(job, message, isToActor: true) });
 
-    private static ByteString Sign(ActorJob job, ActorEffect sent, bool isToActor)
+    private static ByteString Sign(ActorJob job, ActorEffect sent, bool isToActor, bool isTraced = true)
     {
-        if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
+        if (isTraced && job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
         if (isToActor) (sent.Call!.Origin, sent.Call.Sender) = (job.Sequencer.Source, job.Key);
         return sent.ToByteString();
     }

@@ -30,11 +30,17 @@ internal sealed class WrittenAction : RecordedAction
                 break;
             case StartTimer start: Command = Own(start.Message); break;
             case PublishEvent { Event: var value }:
-                Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor));
+                Event = EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor);
+                EventLimits.RequireSize(Event.Type, Event.Payload.Length);
                 ToSubscribers = Subscribers.MessagesOf(job, value);
                 break;
             case ChangeSubscribers { Change: ChangeSubscription change }: Subscription = Subscribers.StepOf(job, change); break;
             case ChangePublishers change: Subscription = Publishers.StepOf(job, change); break;
+            case PassEvent pass:
+                // The limit of a lane would let one subscriber stop all others.
+                (Effect, ShapeId) = ((ActorEffect?)pass.Effect, pass.Shape);
+                ((ActorJob)job).Sequencer.Outbox.Require(job.Key, message: null);
+                return;
             default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
         }
 

@@ -16,6 +16,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 internal sealed record ActorHost
 {
     public const int DefaultHeldDeliveries = 16;
+    public const int DefaultTopicBatch = 512;
 
     public static readonly TimeSpan DefaultHandlerTimeout = TimeSpan.FromSeconds(30);
     public static readonly TimeSpan DefaultDrainTime = TimeSpan.FromSeconds(20);
@@ -79,6 +80,9 @@ internal sealed record ActorHost
 
     /// <summary>With more running handlers, a message is acknowledged when its handler begins, at a write's cost.</summary>
     public int HeldDeliveries { get; init; } = DefaultHeldDeliveries;
+
+    /// <summary>The number of subscribers and events that one command of a topic passes over.</summary>
+    public int TopicBatch { get; init; } = DefaultTopicBatch;
 
     /// <summary>If set, each handler that has awaited a command runs twice, and this learns why a second run differs.</summary>
     public Action<string>? OnRehearsalFailed { get; init; }

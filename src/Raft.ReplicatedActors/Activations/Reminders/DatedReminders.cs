@@ -62,10 +62,11 @@ internal static class DatedReminders
             throw new ActorDefinitionException(
                 $"{job.Call.Type} would make the reminders of {job.Call.Kind} grow beyond {text}; its state is unchanged. Give "
                 + "them smaller arguments, or spread them over several actors.");
-        if (after.Count > MaxPerActor)
-            throw new ActorDefinitionException(
-                $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period, and "
-                + "subscriptions; its state is unchanged. Keep the dates in the state, with one reminder for the next.");
+        if (after.Count <= MaxPerActor) return;
+        var remedy = after.CountBy(one => RemedyFor(one.Dated!)).MaxBy(one => one.Value).Key;
+        throw new ActorDefinitionException(
+            $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period, and "
+            + $"subscriptions; its state is unchanged. {remedy}");
     }
 
     /// <summary>
@@ -79,4 +80,9 @@ internal static class DatedReminders
         var due = Math.Min(fired.Due + ((missed + 1) * fired.Period), LastDate);
         change.Steps.Add(new ActorStep { RemindAt = new DatedReminder(fired) { Due = due } });
     }
+
+    private static string RemedyFor(DatedReminder many) =>
+        many.Subscriber.Length > 0 ? "Publish to a topic, which can have any number of subscribers."
+        : many.Publisher.Length > 0 ? "Let the publishers share a topic, and subscribe to that."
+        : "Keep the dates in the state, with one reminder for the next.";
 }

@@ -20,7 +20,7 @@ internal static class Subscribers
         var (catalog, key) = (job.Catalog, ActorKey.Of(job.Sender!.Kind, job.Sender.Name));
         if (change is { IsOn: false, Event: "" }) return SubscriptionEnds.StepOf(job, key, change.Id);
         var kind = catalog.Find(job.Sender.Kind);
-        var full = $"{nameof(IActorSubscriber<>.OnEventAsync)}<{change.Event}>";
+        var full = MessageNameOf(change);
         var handler = kind?.Find(full, full);
         var own = (job.Before?.Reminders ?? []).Select(one => one.Dated).Where(one => one?.Subscriber == key);
 
@@ -29,14 +29,20 @@ internal static class Subscribers
         var name = present?.Name ?? $"{change.Event} for {key}";
         if (!change.IsOn) return new ActorStep { CancelReminder = name };
         RequireRelease(job);
-        if (handler is null)
-            throw Outcomes.Unreadable($"In this build, {key} does not subscribe to {change.Event}.").ToException();
+        if (handler is null) throw NoHandler(key, change);
         var message = new Call { Type = handler.Name, FullType = full, ShapeId = catalog.Shapes.Of(kind!, handler).Id };
         var step = DatedReminders.Set(name, DateTimeOffset.MaxValue, period: default, message);
         (step.RemindAt.Subscriber, step.RemindAt.Subscription) = (key, change.Id);
         step.RemindAt.HasEvents = present is { HasEvents: true } && present.Subscription == change.Id;
         return step;
     }
+
+    /// <summary>Returns the full name of the message that brings the events of a subscription.</summary>
+    public static string MessageNameOf(ChangeSubscription change) =>
+        $"{nameof(IActorSubscriber<>.OnEventAsync)}<{change.Event}>";
+
+    public static Exception NoHandler(string subscriber, ChangeSubscription change) =>
+        Outcomes.Unreadable($"In this build, {subscriber} does not subscribe to {change.Event}.").ToException();
 
     public static bool Has(HandlerJob job, long id) =>
         (job.Before?.Reminders ?? []).Any(one => one.Dated is { Subscriber.Length: > 0 } dated && dated.Subscription == id);
@@ -68,58 +74,66 @@ internal static class Subscribers
     public static List<SubscribedEvent>? MessagesOf(HandlerJob job, object value)
     {
         List<SubscribedEvent>? messages = null;
-        Dictionary<Type, ByteString>? written = null;
+        Dictionary<(string Kind, string Type, EventWrapper Wrapper), Call>? written = null;
         foreach (var reminder in job.Before?.Reminders ?? [])
         {
             if (reminder.Dated is not { Subscriber.Length: > 0 } subscription) continue;
-            var (catalog, (kind, name)) = (job.Catalog, ActorKey.Parse(subscription.Subscriber));
-            if (WrapperOf(value.GetType(), subscription.FullType)?.For(catalog.Codec, value.GetType()) is not { } wrapper)
-            {
-                RequireUnrelated(job, subscription, value.GetType());
-                continue;
-            }
-
-            if (!(written ??= []).TryGetValue(wrapper.Message, out var bytes))
-                written[wrapper.Message] = bytes = UnsafeByteOperations.UnsafeWrap(wrapper.Write(catalog.Codec, value));
-            var call = new Call
-            {
-                Kind = kind,
-                Name = name,
-                Type = subscription.Type,
-                FullType = StoredName.Of(wrapper.Message).Full,
-                Message = bytes,
-                ShapeId = catalog.Shapes.Of(ShapeRole.Message, kind, wrapper.Message).Id,
-                Version = job.Version,
-            };
-            (messages ??= []).Add(new SubscribedEvent(subscription, new ActorEffect { Call = call }));
+            var (kind, name) = ActorKey.Parse(subscription.Subscriber);
+            if (WrapperOf(job, kind, subscription.Type, subscription.FullType, value.GetType()) is not { } wrapper) continue;
+            if (!(written ??= []).TryGetValue((kind, subscription.Type, wrapper), out var call))
+                written[(kind, subscription.Type, wrapper)] = call = CallOf(job, kind, subscription.Type, wrapper, value);
+            (messages ??= []).Add(new SubscribedEvent(subscription, new ActorEffect { Call = new Call(call) { Name = name } }));
         }
 
         return messages;
+    }
+
+    /// <summary>Returns what writes an event for a subscription; null if that is to other events.</summary>
+    /// <param name="job">The publisher's job.</param>
+    /// <param name="kind">The subscriber's kind.</param>
+    /// <param name="type">The name of its handler.</param>
+    /// <param name="full">The full name of that handler's message.</param>
+    /// <param name="value">The class of the event.</param>
+    /// <exception cref="ActorFailedException">The program does not say whether it is.</exception>
+    public static EventWrapper? WrapperOf(HandlerJob job, string kind, string type, string full, Type value)
+    {
+        // A class may have moved since the subscription began, so its local name counts if no full one fits.
+        var all = EventWrapper.AllOf(value);
+        var wrapper = Array.Find(all, one => StoredName.Of(one.Message).Full == full)
+            ?? Array.Find(all, one => StoredName.Of(one.Message).Local == StoredName.LocalOf(full) && one.HasNoNamesake);
+        if (wrapper is null) RequireUnrelated(job, kind, type, full, value);
+        return wrapper;
+    }
+
+    /// <summary>Returns the message with an event for actors of a kind, without a name. This runs the program's codec.</summary>
+    public static Call CallOf(HandlerJob job, string kind, string type, EventWrapper wrapper, object value)
+    {
+        var (catalog, keeping) = (job.Catalog, wrapper.For(job.Catalog.Codec, value.GetType()));
+        return new Call
+        {
+            Kind = kind,
+            Type = type,
+            FullType = StoredName.Of(keeping.Message).Full,
+            Message = UnsafeByteOperations.UnsafeWrap(keeping.Write(catalog.Codec, value)),
+            ShapeId = catalog.Shapes.Of(ShapeRole.Message, kind, keeping.Message).Id,
+            Version = job.Version,
+        };
     }
 
     /// <summary>
     /// If the class of a subscription is gone, and its subscriber handles the published one, that may be its new name. The event
     /// can then be neither sent nor left out.
     /// </summary>
-    /// <exception cref="ActorFailedException">The program does not say which it is.</exception>
-    private static void RequireUnrelated(HandlerJob job, DatedReminder subscription, Type value)
+    private static void RequireUnrelated(HandlerJob job, string subscriber, string type, string full, Type value)
     {
-        var own = job.Catalog.Find(ActorKey.Parse(subscription.Subscriber).Kind);
-        if (own?.Find(subscription.Type, subscription.FullType) is not null) return;
+        var own = job.Catalog.Find(subscriber);
+        if (own?.Find(type, full) is not null) return;
         var kind = (own is null ? job.Scheduler.Shapes.HeldKinds.Keys : [own])
             .FirstOrDefault(one => EventWrapper.AllOf(value).Any(wrapper => one.Handles(wrapper.Message)));
-        if (kind is not null && EventWrapper.EventIn(subscription.FullType) is { } former
+        if (kind is not null && EventWrapper.EventIn(full) is { } former
             && !ProgramTypes.WithLocalName(StoredName.LocalOf(former), value.Assembly, job.Kind.Actor.Assembly).Any()
             && kind.WhyItLacksEvent(former) is { } why)
             throw Outcomes.Unreadable($"{job.Call.Kind} can't publish {value.Name}; its state is unchanged. {why}").ToException();
-    }
-
-    /// <summary>A class may have moved since the subscription began, so its local name counts if no full one fits.</summary>
-    private static EventWrapper? WrapperOf(Type value, string message)
-    {
-        var all = EventWrapper.AllOf(value);
-        return Array.Find(all, one => StoredName.Of(one.Message).Full == message)
-            ?? Array.Find(all, one => StoredName.Of(one.Message).Local == StoredName.LocalOf(message) && one.HasNoNamesake);
     }
 }
 

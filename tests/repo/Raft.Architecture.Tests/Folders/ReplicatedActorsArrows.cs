@@ -33,6 +33,7 @@ internal static class ReplicatedActorsArrows
             Arrows.Root, "Protocol", "Typed", "Requests", "Collections", "Search", "States", "Kinds", "Storage", "Clients",
             "Activations",
         ]),
+        ("Topics", [Arrows.Root, "Protocol", "Typed", "Collections", "Kinds", "Clients", "Activations"]),
         ("Reads",
         [
             Arrows.Root, "Protocol", "Requests", "Ordering", "Collections", "States", "Shapes", "Indexes", "Events", "Kinds",
@@ -61,7 +62,7 @@ internal static class ReplicatedActorsArrows
         ("Hosting",
         [
             Arrows.Root, "Protocol", "Projections", "Shapes", "Events", "Kinds", "Storage", "Clients", "Activations", "Slots",
-            "Workers", "Inspection", "Runtime", "Workflows",
+            "Workers", "Inspection", "Runtime", "Workflows", "Topics", "Typed",
         ]),
     ]);
 }

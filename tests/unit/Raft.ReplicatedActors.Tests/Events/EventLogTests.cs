@@ -212,8 +212,12 @@ public sealed class EventLogTests
             stored => EventReader<Room, LineSaid>.TryRead(Codec, cursor, stored.Event, out var said) ? said.Text : "?"),
     ];
 
-    private static PublishedEvent Written(string text) =>
-        EventLimits.RequireSize(EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text), typeof(Room)));
+    private static PublishedEvent Written(string text)
+    {
+        var written = EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text), typeof(Room));
+        EventLimits.RequireSize(written.Type, written.Payload.Length);
+        return written;
+    }
 
     private EventLogs NewLogs() => new(_tables = new StateTables(), key => !_deleted.Contains(key));
 

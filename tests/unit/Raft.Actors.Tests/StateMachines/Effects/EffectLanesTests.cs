@@ -6,7 +6,7 @@ namespace Raft.Actors.Tests.Effects;
 /// <summary>An effect is written as its name; "b&lt;a" is b, which names a as its predecessor.</summary>
 public sealed class EffectLanesTests
 {
-    private readonly EffectLanes _lanes = new(maxWindow: 3);
+    private EffectLanes _lanes = new(maxWindow: 3);
 
     [Fact]
     public void The_effects_of_a_lane_leave_in_order_up_to_the_window_and_name_their_predecessors()
@@ -36,6 +36,37 @@ public sealed class EffectLanesTests
         Add("xy", lane: "other");
 
         Assert.Equal("a x b<a y<x", Sent());
+    }
+
+    [Fact]
+    public void Slow_lanes_leave_places_to_the_first_effects_of_others()
+    {
+        _lanes = new EffectLanes(maxWindow: 3, maxFollowers: 2);
+        Add("abc");
+        Assert.Equal("a b<a c<b", Sent());
+
+        Add("klm", lane: "also slow");
+        Add("x", lane: "quick");
+
+        Assert.Equal("k x", Sent());
+    }
+
+    [Fact]
+    public void A_lane_that_came_first_gives_up_places_until_it_has_an_equal_share()
+    {
+        _lanes = new EffectLanes(maxWindow: 5, maxFollowers: 4);
+        Add("abcdefgh");
+        Sent();
+        Add("uvwxyz", lane: "other");
+        Assert.Equal("u", Sent());
+
+        foreach (var name in "uab") _lanes.Remove(IdOf(name));
+        Assert.Equal("v f<e w<v", Sent());
+        _lanes.Remove(IdOf('c'));
+        Assert.Equal("", Sent());
+        _lanes.Remove(IdOf('v'));
+
+        Assert.Equal("x<w y<x", Sent());
     }
 
     [Fact]
