@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.Topics;
 /// <example>
 /// <code>
 /// public sealed class Prices : Topic&lt;PriceChanged&gt;;
-///
+/// // …
 /// await actors.Get&lt;ITopic&lt;PriceChanged&gt;&gt;("gold").PublishAsync(new PriceChanged(2400));
 /// </code>
 /// </example>
