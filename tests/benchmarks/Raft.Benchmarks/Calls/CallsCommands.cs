@@ -69,6 +69,7 @@ internal static class CallsCommands
 
     private static ClusterComparison<CallsCluster> Comparison(ComparisonOptions options, Load[] loads) => new(options, loads)
     {
+        ShowsPackets = true,
         AtTheEnd = async (clusters, report, token) =>
         {
             foreach (var cluster in clusters) await cluster.CheckMoneyAsync(report, token);

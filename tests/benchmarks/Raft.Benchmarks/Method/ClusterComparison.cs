@@ -24,6 +24,9 @@ internal sealed class ClusterComparison<T>(ComparisonOptions options, IReadOnlyL
     /// <summary>The loads that are measured after a start; null for all.</summary>
     public IReadOnlyList<Load>? ColdLoads { get; init; }
 
+    /// <summary>Whether the table has the packets of a request.</summary>
+    public bool ShowsPackets { get; init; }
+
     /// <summary>Measures something else on clusters that are about to be killed.</summary>
     public Func<IReadOnlyList<T>, Report, CancellationToken, Task>? AtTheEnd { get; init; }
 
@@ -63,7 +66,7 @@ internal sealed class ClusterComparison<T>(ComparisonOptions options, IReadOnlyL
             await KillAsync();
         }
 
-        _report.Print(options);
+        _report.Print(options, ShowsPackets);
     }
 
     private async Task StartAsync(Start<T> start, int coldRound, CancellationToken cancellationToken)
@@ -119,9 +122,12 @@ internal sealed class ClusterComparison<T>(ComparisonOptions options, IReadOnlyL
 
     private static async Task<Figure> MeasureAsync(T cluster, Load load, TimeSpan time, TimeSpan floor, CancellationToken token)
     {
-        var used = ProcessorTime.Of(cluster.Processes);
+        var (used, sent) = (ProcessorTime.Of(cluster.Processes), Packets.Sent());
         var result = await RunAsync(cluster, load, time, token);
-        return new Figure(result.Latencies, result.Errors, result.Elapsed, ProcessorTime.Of(cluster.Processes) - used, floor);
+        return new Figure(result.Latencies, result.Errors, result.Elapsed, ProcessorTime.Of(cluster.Processes) - used, floor)
+        {
+            Packets = Packets.Sent() - sent,
+        };
     }
 
     /// <summary>A few failures belong to the figures; a cluster that serves nothing has none.</summary>

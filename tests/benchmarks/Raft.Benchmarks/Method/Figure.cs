@@ -10,6 +10,9 @@ namespace Raft.Benchmarks.Method;
 /// <param name="Floor">One sync and one round trip, just before.</param>
 internal sealed record Figure(Latencies Latencies, int Errors, TimeSpan Elapsed, TimeSpan ProcessorTime, TimeSpan Floor)
 {
+    /// <summary>The <see cref="Method.Packets"/> that were sent meanwhile.</summary>
+    public long Packets { get; init; }
+
     /// <summary>Successful requests per second.</summary>
     public double PerSecond => (Latencies.Count - Errors) / Elapsed.TotalSeconds;
 

@@ -52,7 +52,7 @@ internal sealed class Report
     public double WarmRate(string system, Load load) => Median(_figures[(true, load)][system].Select(f => f.PerSecond));
 
     /// <summary>Prints the medians.</summary>
-    public void Print(ComparisonOptions options)
+    public void Print(ComparisonOptions options, bool showsPackets = false)
     {
         Console.WriteLine(Machine.Description);
         Console.WriteLine(
@@ -62,9 +62,10 @@ internal sealed class Report
             Console.Out,
             [
                 "JIT", "load", "#clients", "system", "#per second", "#spread", "#ratio", "#spread", "#CPU µs",
-                "#p50 ms", "#p99 ms", "#p99.9 ms", "#max ms", "#floor ms",
+                "#p50 ms", "#p99 ms", "#p99.9 ms", "#max ms", "#floor ms", .. showsPackets ? ["#packets"] : (string[])[],
             ],
-            _figures.OrderBy(row => !row.Key.IsWarm).SelectMany(row => RowsOf(row.Key.IsWarm, row.Key.Load, row.Value)));
+            _figures.OrderBy(row => !row.Key.IsWarm)
+                .SelectMany(row => RowsOf(row.Key.IsWarm, row.Key.Load, row.Value, showsPackets)));
         foreach (var ((subject, format, predicate), values) in _series)
         {
             var range = values.Count > 1 ? $" (from {Text(values.Min(), format)} to {Text(values.Max(), format)})" : "";
@@ -77,12 +78,14 @@ internal sealed class Report
     }
 
     /// <summary>A ratio is that of one round, whose figures were measured one after the other.</summary>
-    private static IEnumerable<TableRow> RowsOf(bool isWarm, Load load, OrderedDictionary<string, List<Figure>> systems)
+    private static IEnumerable<TableRow> RowsOf(
+        bool isWarm, Load load, OrderedDictionary<string, List<Figure>> systems, bool showsPackets)
     {
         var first = systems.GetAt(0).Value;
         foreach (var (system, rounds) in systems)
         {
             var all = Figure.Sum(rounds);
+            var packets = Text(Median(rounds.Select(f => (double)f.Packets / f.Latencies.Count)), "0.00");
             yield return new TableRow(
                 Tone.Plain,
                 [
@@ -95,6 +98,7 @@ internal sealed class Report
                     Text(all.Latencies.PercentileMs(0.5), "#,0.00"), Text(all.Latencies.PercentileMs(0.99), "#,0.0"),
                     Text(all.Latencies.PercentileMs(0.999), "#,0.0"),
                     Text(all.Latencies.MaxMs, "#,0"), Text(all.Floor.TotalMilliseconds, "0.00"),
+                    .. showsPackets ? [packets] : (string[])[],
                 ]);
         }
     }
