@@ -123,7 +123,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
         });
     }
 
-    /// <summary>Akka.Hosting would log a folder that can't be used several times, so it is opened before that starts.</summary>
+    /// <summary>Akka.Hosting would log a wrong folder or setting several times, so they are checked before that starts.</summary>
     private sealed class EarlyStart : IHostedService
     {
         public EarlyStart(IServiceProvider provider, Func<bool> isConfigured)
@@ -138,7 +138,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             JournalSetup.JournalOf(started);
             PrivateFolder.Mark(JournalSetup.FolderOf(started));
             PrivateFolder.MarkKeys(settings.OwnCertificates);
-            if (!settings.IsClient) RequireAllData(started);
+            if (!settings.IsClient) RequireDataAndSettings(started);
             ServiceFolder.Claim(JournalSetup.FolderOf(started));
         }
 
@@ -146,11 +146,11 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-        private static void RequireAllData(ActorSystem system)
+        private static void RequireDataAndSettings(ActorSystem system)
         {
             try
             {
-                RaftGroups.Get(system);
+                RaftGroups.Get(system).Runtime.CheckSettings();
             }
             catch (RaftConfigurationException e)
             {

@@ -20,6 +20,7 @@ internal sealed class ServiceRuntime
     private readonly ServiceRecovery _recovery;
     private readonly ServiceBackups? _backups;
     private readonly OrderedDictionary<NamedSet, ISetHost> _hosts = [];
+    private readonly NamedGroup[] _fixed;
     private readonly bool _ignoresOtherSections;
 
     /// <exception cref="RaftConfigurationException">
@@ -46,7 +47,8 @@ internal sealed class ServiceRuntime
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         _backups?.RefuseStaleDisk(program, named.Select(_recovery.Of).FirstOrDefault(one => one is not null)?.Cluster);
         Starter = new GroupStarter(system, SettingsOf, NewMachine);
-        var own = new FixedGroups(system, named.Except(_plan?.Groups ?? []), Optional, Starter.Start);
+        _fixed = [.. named.Except(_plan?.Groups ?? [])];
+        var own = new FixedGroups(system, _fixed, Optional, Starter.Start);
         Groups = _plan is { } plan ? new ReplicatedGroups(system, own, plan.Groups, new(() => Follow(plan, own))) : own;
         foreach (var set in program.Groups.Select(group => group.Set).OfType<NamedSet>().Distinct())
             _hosts[set] = Groups.Host(set);
@@ -66,6 +68,13 @@ internal sealed class ServiceRuntime
     /// <summary>The application's services.</summary>
     public static IServiceProvider ServicesOf(ActorSystem system) =>
         ((ServiceProviderDependencyResolver)DependencyResolver.For(system).Resolver).ServiceProvider;
+
+    /// <summary>Reads the settings of the fixed groups without starting them.</summary>
+    /// <exception cref="RaftConfigurationException">One is wrong, or does not fit another.</exception>
+    public void CheckSettings()
+    {
+        foreach (var group in _fixed) _ = new RaftSettings(ConfigOf(group));
+    }
 
     /// <summary>Starts the fixed groups, and then follows the catalogue. A repetition starts nothing.</summary>
     /// <exception cref="RaftConfigurationException">A setting is wrong.</exception>

@@ -155,6 +155,20 @@ public sealed class SettingsTests
         Assert.StartsWith("UseRaft finds nothing to host", refused.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("LeaseReads=all PreVote=false", "raft.lease-reads is all, and needs raft.pre-vote")]
+    [InlineData("ElectionTimeoutMin=4s ElectionTimeoutMax=2s", "raft.election-timeout-max (2000 ms) must be above")]
+    public async Task Settings_that_do_not_fit_together_are_refused_before_akka_logs_a_stack_trace(string settings, string why)
+    {
+        using var root = new TempFolder();
+        await using var app = Service.Builder(root, "Production", settings.Split(' '))
+            .UseRaft(raft => raft.AddActors(actors => actors.Add<Counter>())).Build();
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => app.StartAsync());
+
+        Assert.StartsWith(why, refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_actor_system_that_replaces_that_of_raft_is_refused()
     {
