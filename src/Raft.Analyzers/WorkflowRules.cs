@@ -9,6 +9,8 @@ internal static class WorkflowRules
 
     private const string EscapeTitle = "A workflow waits for something that its history lacks";
 
+    private const string DroppedTitle = "A workflow drops a task";
+
     private const string CancellationTitle = "A workflow's catch or finally meets its cancellation";
 
     public static readonly DiagnosticDescriptor Differs =
@@ -36,9 +38,14 @@ internal static class WorkflowRules
         "{0} leaves a loser in {1}, which may swallow a signal or still take effect; use the timeout of Receive or of Step, or "
         + "Task.WhenAll");
 
+    public static readonly DiagnosticDescriptor Hidden = New(
+        "RAFT032",
+        DroppedTitle,
+        "This catch gets only the first refusal of Task.WhenAll, so {0} would miss the others; catch it within each branch");
+
     public static readonly DiagnosticDescriptor Dropped = New(
         "RAFT032",
-        "A workflow drops a task",
+        DroppedTitle,
         "{0} is not awaited, so {1} would miss its refusal or end before it; await it, or keep its task for Task.WhenAll");
 
     public static readonly DiagnosticDescriptor InStep = New(
@@ -69,6 +76,18 @@ internal static class WorkflowRules
         "RAFT037",
         CancellationTitle,
         "This catch would swallow the cancellation of {0}, and a failed step is never thrown; catch only ActorRefusedException");
+
+    public static readonly DiagnosticDescriptor Repeated = New(
+        "RAFT038",
+        "A workflow repeats a step without an item",
+        "{0} may run this step several times, and a replay could mix them up; pass what tells them apart after the name, as in "
+        + "Step(\"pay\", payee.Id, …)");
+
+    public static readonly DiagnosticDescriptor LateUndo = New(
+        "RAFT039",
+        "A workflow calls Undo after parallel steps",
+        "If one of the parallel steps before it is refused, {0} never gets to this Undo, and the others stay done; give each an "
+        + "async function of its own that awaits the step and calls Undo");
 
     public static readonly DiagnosticDescriptor Polled = Escape(
         "{0} may miss a signal that the task takes later, so {1} would lose it; await the task, or use the timeout of Receive");

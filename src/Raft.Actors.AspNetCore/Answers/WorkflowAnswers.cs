@@ -19,7 +19,8 @@ internal sealed record WorkflowAnswer(
     [property: Description("The stored name of its class.")] string Kind,
     string Id,
     [property: Description("`running`, `undoing`, `paused`, `done`, `undone` or `terminated`.")] string Status,
-    [property: Description("Why it is not running or done; otherwise null.")] string? Reason,
+    [property: Description("Why it is not running or done, or for which child its cancellation waits; otherwise null.")]
+    string? Reason,
     DateTimeOffset StartedAt,
     [property: Description("Null if it has not ended.")] DateTimeOffset? EndedAt)
 {
@@ -86,7 +87,7 @@ internal sealed record WorkflowStepAnswer(
     [property: Description("`function`, `call`, `delay`, `signal` or `child`.")] string Type,
     [property: Description("The name of the function, the method or the signal; otherwise null.")] string? Name,
     [property: Description("The actor that it calls, or the child, as kind/name; otherwise null.")] string? Actor,
-    [property: Description("The start of a call's arguments; otherwise null.")] string? Arguments,
+    [property: Description("The item of a function, or the start of a call's arguments; otherwise null.")] string? Arguments,
     [property: Description("Whether it belongs to an undo action.")] bool Undo,
     [property: Description("`running`, `waiting`, `retrying`, `failed`, `done`, `timed-out`, `refused` or `dropped`.")]
     string Status,

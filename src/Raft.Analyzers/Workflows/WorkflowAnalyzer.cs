@@ -14,7 +14,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         WorkflowRules.Differs, WorkflowRules.Outside, WorkflowRules.Dropped, WorkflowRules.InStep, WorkflowRules.Lost,
-        WorkflowRules.Captured, WorkflowRules.Misplaced, WorkflowRules.Cleanup,
+        WorkflowRules.Captured, WorkflowRules.Misplaced, WorkflowRules.Cleanup, WorkflowRules.Repeated, WorkflowRules.LateUndo,
     ];
 
     /// <inheritdoc/>
@@ -36,6 +36,8 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
             new ValueCheck(graph, code).Examine(report);
             WaitCheck.Examine(code, report);
             CleanupCheck.Examine(code, report);
+            new RepetitionCheck(graph, code).Examine(report);
+            new BranchCheck(graph, code).Examine(report);
             new StepCheck(graph, code).Examine(report);
             new CaptureCheck(graph, code).Examine(report);
         }

@@ -64,7 +64,7 @@ internal static class WorkflowsText
         void Detail(string text) => output.WriteLine($"{"",30}{Readable.Printable(text)}");
         var what = step.Type switch
         {
-            "function" => $"step {step.Name}",
+            "function" => $"step {step.Name} {step.Arguments}".TrimEnd(),
             "call" => $"call {step.Actor} {step.Name} {step.Arguments}".TrimEnd(),
             "signal" => $"receive {step.Name}",
             _ => $"{step.Type} {step.Actor}".TrimEnd(),

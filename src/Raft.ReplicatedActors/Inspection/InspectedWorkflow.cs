@@ -47,7 +47,7 @@ public sealed record WorkflowStep(int Number, WorkflowStepKind Kind, WorkflowSte
     /// <summary>The actor that it calls, or the child, as kind/name; otherwise null.</summary>
     public string? Actor { get; init; }
 
-    /// <summary>The start of a call's arguments; otherwise null.</summary>
+    /// <summary>The item of a function, or the start of a call's arguments; otherwise null.</summary>
     public string? Arguments { get; init; }
 
     /// <summary>Whether it belongs to an undo action.</summary>

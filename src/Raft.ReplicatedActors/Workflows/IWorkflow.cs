@@ -59,7 +59,7 @@ public enum WorkflowStatus
 
 /// <summary>The status of a workflow.</summary>
 /// <param name="Status">How far it is.</param>
-/// <param name="Reason">Why it is not running or done, as sentences; otherwise null.</param>
+/// <param name="Reason">Why it is not running or done, or for which child its cancellation waits; otherwise null.</param>
 /// <param name="StartedAt">When it was started.</param>
 /// <param name="EndedAt">When it has ended; null if it has not.</param>
 public sealed record WorkflowInfo(WorkflowStatus Status, string? Reason, DateTimeOffset StartedAt, DateTimeOffset? EndedAt);

@@ -10,7 +10,7 @@ namespace Raft.ReplicatedActors.Workflows;
 /// </summary>
 /// <remarks>
 /// The method is replayed from its history after a failover or a long wait, so it must do the same each time. It may await only
-/// actors and the members of this class. All else, such as HTTP or a clock, belongs in a <see cref="Step{T}"/>. A refusal or a
+/// actors and the members of this class. All else, such as HTTP or a clock, belongs in a <c>Step</c>. A refusal or a
 /// cancellation that ends the method runs its <see cref="Undo"/> actions; any other exception pauses the workflow.
 /// </remarks>
 [RunsIn(typeof(WorkflowActor))]
@@ -82,7 +82,7 @@ public abstract class Workflow
     /// Does something outside the actors, at least once, and records the result. A replay gets that without calling the function.
     /// </summary>
     /// <typeparam name="T">The type of the result, which is stored as JSON of up to 500 KiB.</typeparam>
-    /// <param name="name">Names the step in the history, with 1 to 200 characters. Several steps may have one name.</param>
+    /// <param name="name">Identifies the step in the history, with 1 to 200 characters. A run can use it once.</param>
     /// <param name="function">
     /// Gets a key that is the same in each attempt, by which the provider can recognise a repetition, and a token. It throws
     /// <see cref="ActorRefusedException"/> if the provider has certainly not done it. After any other exception it is retried. It
@@ -94,13 +94,37 @@ public abstract class Workflow
     /// <exception cref="OperationCanceledException">The workflow was cancelled before the step began.</exception>
     protected Task<T> Step<T>(
         string name, Func<string, CancellationToken, Task<T>> function, RetryPolicy? retry = null, TimeSpan? timeout = null) =>
-        FunctionStep.RunAsync(Entered, name, function, retry, timeout);
+        FunctionStep.RunAsync(Entered, new StepName(name, Item: null), function, retry, timeout);
 
     /// <summary>Does something outside the actors that has no result.</summary>
-    /// <inheritdoc cref="Step{T}" path="/*[not(self::summary or self::typeparam)]"/>
+    /// <inheritdoc cref="Step{T}(string, Func{string, CancellationToken, Task{T}}, RetryPolicy, TimeSpan?)"
+    ///     path="/*[not(self::summary or self::typeparam)]"/>
     protected Task Step(
         string name, Func<string, CancellationToken, Task> function, RetryPolicy? retry = null, TimeSpan? timeout = null) =>
-        FunctionStep.RunAsync(Entered, name, function, retry, timeout);
+        FunctionStep.RunAsync(Entered, new StepName(name, Item: null), function, retry, timeout);
+
+    /// <summary>Runs one of several steps with the same name, as in a loop.</summary>
+    /// <typeparam name="T">The type of the result, which is stored as JSON of up to 500 KiB.</typeparam>
+    /// <param name="name">What the steps have in common. Limits, spans and fakes go by it.</param>
+    /// <param name="item">
+    /// Tells this step from the others, with 1 to 200 characters. Use the id of what it acts on, and not a position in a list,
+    /// which a deploy may reorder.
+    /// </param>
+    /// <param name="function">As for a single step.</param>
+    /// <param name="retry">When it is retried; the workflow pauses after the last attempt. By default, for about an hour.</param>
+    /// <param name="timeout">How long an attempt may take, up to a day. By default <c>HandlerTimeout</c>.</param>
+    /// <exception cref="ActorRefusedException">The function has thrown it.</exception>
+    /// <exception cref="OperationCanceledException">The workflow was cancelled before the step began.</exception>
+    protected Task<T> Step<T>(
+        string name, string item, Func<string, CancellationToken, Task<T>> function, RetryPolicy? retry = null,
+        TimeSpan? timeout = null) => FunctionStep.RunAsync(Entered, new StepName(name, item ?? ""), function, retry, timeout);
+
+    /// <summary>Runs one of several steps with the same name and without a result.</summary>
+    /// <inheritdoc cref="Step{T}(string, string, Func{string, CancellationToken, Task{T}}, RetryPolicy, TimeSpan?)"
+    ///     path="/*[not(self::summary or self::typeparam)]"/>
+    protected Task Step(
+        string name, string item, Func<string, CancellationToken, Task> function, RetryPolicy? retry = null,
+        TimeSpan? timeout = null) => FunctionStep.RunAsync(Entered, new StepName(name, item ?? ""), function, retry, timeout);
 
     /// <summary>
     /// Notes how to undo what has just been done. If the method ends with a refusal or a cancellation, these actions run in

@@ -69,7 +69,7 @@ internal sealed record CancelChild(string Name) : ICommand, IUnfiltered;
 
 /// <summary>An operator's order. Its result is the status afterwards.</summary>
 /// <param name="Kind">What it orders.</param>
-[StoredName("Order")]
+[StoredName("Order"), FreesSpace]
 internal sealed record OrderWorkflow(WorkflowOrder Kind) : ICommand<WorkflowInfo>, IUnfiltered;
 
 internal enum WorkflowOrder

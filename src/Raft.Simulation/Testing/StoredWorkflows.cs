@@ -30,6 +30,10 @@ internal sealed class StoredWorkflows(ActorCatalog catalog, Func<ActorStateMachi
         where why is not null
         select (one.Key, why!);
 
+    /// <summary>The key of a workflow that waits for a date; null if none does.</summary>
+    public string? Sleeper =>
+        Due(Undated.End, long.MaxValue).Where(one => !SummaryOf(one).HasEnded).Select(one => one.Key).FirstOrDefault();
+
     public static string Describe(string key, string why) => $"{key} is paused. {why}";
 
     /// <summary>
@@ -61,10 +65,11 @@ internal sealed class StoredWorkflows(ActorCatalog catalog, Func<ActorStateMachi
             workflow.Record.Revision,
             isPaused ? state.Reason : null,
             run.History.Open.Any(step => step is { IsRunning: true, Began.Type: not StepType.Function }),
-            !isPaused && run.History.Open.Any(step => step is { IsRunning: false, Interruptions: > 0 }));
+            !isPaused && run.History.Open.Any(step => step is { IsRunning: false, Interruptions: > 0 }),
+            state.EndedAt is not null);
     }
 
     private readonly record struct Stored(ActorStateMachine Machine, string Key, ActorRecord Record);
 
-    private sealed record Summary(long Revision, string? WhyPaused, bool IsCalling, bool IsInterrupted);
+    private sealed record Summary(long Revision, string? WhyPaused, bool IsCalling, bool IsInterrupted, bool HasEnded);
 }

@@ -258,6 +258,9 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         var waited = $"The test has waited {MaxWait.TotalHours} virtual hours";
         return new ScenarioException(Workload.Workflows.Paused.Take(MaxNamedPauses).ToArray() is [_, ..] paused
             ? $"{waited}, and {string.Join(" ", paused.Select(one => StoredWorkflows.Describe(one.Key, one.Why)))}"
+            : Workload.Workflows.Sleeper is { } sleeper
+                ? $"{waited}, which is its limit, and {sleeper} waits for a later date: let that time pass with AdvanceAsync "
+                    + "first, or send the signal that it waits for."
             : $"{waited}: for an event that is not published, for messages, effects or projected changes that are never "
                 + "delivered, or for a workflow that needs a signal or AdvanceAsync.");
     }

@@ -65,7 +65,7 @@ public sealed class WorkflowAnalyzerTests
     [InlineData("await stock.Take(Random.Shared.Next());", "draw it in a Step")]
     [InlineData("await stock.Take(Id.GetHashCode());", "XxHash3")]
     [InlineData("foreach (var tag in order.Tags) await stock.Note(tag);", "sort first")]
-    [InlineData("await Task.WhenAll(order.Tags.Select(tag => Step(\"a\", (k, t) => pay.Charge(tag))));", "sort first")]
+    [InlineData("await Task.WhenAll(order.Tags.Select(tag => Step(\"a\", tag, (k, t) => pay.Charge(tag))));", "sort first")]
     [InlineData("await stock.Note(order.Tags.ToList());", "sort first")]
     [InlineData("if (order.Count > options.Value.Limit) await stock.Take(1);", "read it in a Step")]
     [InlineData("await stock.Note(Environment.MachineName);", "read it in a Step")]
@@ -159,10 +159,10 @@ public sealed class WorkflowAnalyzerTests
     [Theory]
     [InlineData("""
         var tasks = new List<Task>();
-        for (var i = 0; i < 3; i++) tasks.Add(Step("a", (k, t) => pay.Charge(i)));
+        for (var i = 0; i < 3; i++) tasks.Add(Step("a", $"{i}", (k, t) => pay.Charge(i)));
         await Task.WhenAll(tasks);
         """)]
-    [InlineData("var i = 0; await Task.WhenAll(order.Items.Select(_ => { i++; return Step(\"a\", (k, t) => pay.Charge(i)); }));")]
+    [InlineData("var i = 0; await Task.WhenAll(order.Items.Select(x => { i++; return Step(x, (k, t) => pay.Charge(i)); }));")]
     [InlineData("var n = 1; var first = Step(\"a\", (k, t) => pay.Charge(n)); n = 2; await first;")]
     [InlineData("var n = await stock.Take(1); Undo(() => stock.Put(n)); n = await stock.Take(2);")]
     [InlineData("var n = 1; Undo(async () => await Step(\"a\", (k, t) => pay.Charge(n))); n = 2;")]
@@ -172,6 +172,54 @@ public sealed class WorkflowAnalyzerTests
     [InlineData("_n = 1; Undo(() => stock.Put(_n)); _n = 2;", "int _n;")]
     public Task A_captured_variable_that_is_assigned_again_is_an_error(string body, string members = "") =>
         ExpectAsync("RAFT035", "into a new variable", body, members);
+
+    [Theory]
+    [InlineData("foreach (var x in order.Items) await Step(\"pay\", (k, t) => pay.Charge(x));")]
+    [InlineData("foreach (var x in order.Items) await Step(\"pay\", \"x\", (k, t) => pay.Charge(x));")]
+    [InlineData("await Task.WhenAll(order.Items.Select(x => Step(\"pay\", (k, t) => pay.Charge(x))));")]
+    [InlineData("while (await Step(\"poll\", (k, t) => pay.Charge(1)) is null) await Delay(TimeSpan.FromDays(1));")]
+    [InlineData("foreach (var x in order.Items) { await stock.Note(x); Undo(() => Step(\"back\", (k, t) => pay.Charge(x))); }")]
+    [InlineData("while (true) { try { await Step(\"a\", (k, t) => pay.Charge(1)); break; } catch (ActorRefusedException) { } }")]
+    [InlineData("foreach (var x in order.Items) await One(x);", "Task One(string x) => Step(\"a\", (k, t) => pay.Charge(x));")]
+    [InlineData("await Task.WhenAll(order.Items.Select(One)); Task One(string x) => Step(\"a\", (k, t) => pay.Charge(x));")]
+    public Task A_step_in_a_loop_needs_an_item(string body, string members = "") =>
+        ExpectAsync("RAFT038", "what tells them apart", body, members);
+
+    [Theory]
+    [InlineData("foreach (var x in order.Items) await Step(\"pay\", x, (k, t) => pay.Charge(x));")]
+    [InlineData("foreach (var x in await Step(\"list\", (k, t) => pay.Charge(1))) await stock.Note(x);")]
+    [InlineData("while (true) { if (await stock.Take(1) > 0) { await Step(\"a\", (k, t) => pay.Charge(1)); break; } }")]
+    [InlineData("while (true) { if (await stock.Take(1) > 0) return (await Step(\"a\", (k, t) => pay.Charge(1))).Length; }")]
+    public Task A_step_that_has_an_item_or_runs_once_is_allowed(string body) => ExpectAsync("RAFT038", remedy: null, body);
+
+    [Theory]
+    [InlineData("var a = stock.Take(1); var b = stock.Take(2); await a; await b; Undo(() => stock.Put(2));")]
+    [InlineData("var a = stock.Take(1); await stock.Take(2); Undo(() => stock.Put(2)); await a; Undo(() => stock.Put(1));")]
+    [InlineData("await Task.WhenAll(stock.Take(1), stock.Take(2)); Undo(() => stock.Put(3));")]
+    [InlineData("foreach (var n in await Task.WhenAll(stock.Take(1), stock.Take(2))) Undo(() => stock.Put(n));")]
+    [InlineData("foreach (var t in new[] { stock.Take(1), stock.Take(2) }) { var n = await t; Undo(() => stock.Put(n)); }")]
+    [InlineData("await Task.WhenAll(stock.Put(1), stock.Put(2)); if (Id == \"\") await stock.Put(1); Undo(() => stock.Put(3));")]
+    [InlineData("await Task.WhenAll(stock.Take(1), stock.Take(2)); Note(); void Note() => Undo(() => stock.Put(3));")]
+    [InlineData("await Both(); Undo(() => stock.Put(3)); Task Both() => Task.WhenAll(stock.Take(1), stock.Take(2));")]
+    [InlineData("await Both(); Undo(() => stock.Put(3)); async Task Both() { await Task.WhenAll(stock.Put(1), stock.Put(2)); }")]
+    [InlineData("var a = stock.Take(1); await Keep(a); async Task Keep(Task t) { await t; Undo(() => stock.Put(1)); }")]
+    public Task An_undo_after_parallel_steps_is_an_error(string body) => ExpectAsync("RAFT039", "function of its own", body);
+
+    [Theory]
+    [InlineData("await Task.WhenAll(order.Items.Select(async x => { await stock.Note(x); Undo(() => stock.Note(x)); }));")]
+    [InlineData("var a = One(1); await One(2); await a; async Task One(int n) { await stock.Put(n); Undo(() => stock.Put(n)); }")]
+    [InlineData("await stock.Take(1); Undo(() => stock.Put(1)); await Task.WhenAll(order.Items.Select(stock.Note));")]
+    [InlineData("await Task.WhenAll(order.Items.Select(stock.Note)); await stock.Take(1); Undo(() => stock.Put(1));")]
+    [InlineData("await Task.WhenAll(Keep(stock.Take(1))); async Task Keep(Task t) { await t; Undo(() => stock.Put(1)); }")]
+    [InlineData("try { await Task.WhenAll(stock.Take(1), stock.Take(2)); } catch (ActorRefusedException) { throw; }")]
+    public Task Parallel_steps_that_undo_themselves_or_need_no_undo_are_allowed(string body) =>
+        ExpectAsync("RAFT039", remedy: null, body);
+
+    [Fact]
+    public Task A_catch_that_would_hide_the_refusals_of_other_branches_is_an_error() => ExpectAsync(
+        "RAFT032",
+        "within each branch",
+        "try { await Task.WhenAll(stock.Take(1), stock.Take(2)); } catch (ActorRefusedException) { }");
 
     [Fact]
     public Task A_workflow_waits_only_for_its_own_child() =>
@@ -187,8 +235,7 @@ public sealed class WorkflowAnalyzerTests
         await Task.Yield();
         await stock.Note((NewGuid(), new Random(1).Next(), await GetWorkflow<Child>("b").RunAsync(1).ConfigureAwait(true)));
         await GetWorkflow<Child>("c").StartAsync(1);
-        try { await stock.Take(Guid.Empty.Version); } catch (Exception) { await stock.Put(1); throw; }
-        finally { await stock.Put(2); }
+        try { await stock.Take(Guid.Empty.Version); } catch (ActorRefusedException) { await stock.Put(1); throw; }
         return await ContinueWith(order);
         """)]
     [InlineData("""
@@ -219,22 +266,22 @@ public sealed class WorkflowAnalyzerTests
         await Task.WhenAll(tasks);
         return tasks.Select(task => task.Result).First();
         """)]
-    [InlineData("for (var i = 0; i < 3; i++) await Step(\"a\", (k, t) => pay.Charge(i));")]
-    [InlineData("var page = \"\"; while (page != null) page = await Step(\"a\", (k, t) => pay.Charge(page));")]
-    [InlineData("for (var i = 0; i < 3; i++) await Task.WhenAll(order.Items.Select(_ => Step(\"a\", (k, t) => pay.Charge(i))));")]
+    [InlineData("for (var i = 0; i < 3; i++) await Step(\"a\", $\"{i}\", (k, t) => pay.Charge(i));")]
+    [InlineData("var page = \"\"; while (page != null) page = await Step(\"a\", page, (k, t) => pay.Charge(page));")]
+    [InlineData("for (var i = 0; i < 3; i++) await Task.WhenAll(order.Items.Select(x => Step(x, (k, t) => pay.Charge(i))));")]
     [InlineData("""
         for (var round = 0; round < 3; round++)
         {
             var tasks = new Task[3];
-            for (var i = 0; i < 3; i++) { var own = i; tasks[i] = Step("a", (k, t) => pay.Charge((own, round))); }
+            for (var i = 0; i < 3; i++) { var own = i; tasks[i] = Step("a", $"{round} {i}", (k, t) => pay.Charge((own, round))); }
             await Task.WhenAll(tasks);
         }
         """)]
-    [InlineData("int i; for (i = 0; i < 3; i++) await Send(); Task Send() => Step(\"a\", (k, t) => pay.Charge(i));")]
+    [InlineData("int i; for (i = 0; i < 3; i++) await Send(); Task Send() => Step($\"{i}\", (k, t) => pay.Charge(i));")]
     [InlineData("int n; if (Id == \"\") { n = 1; Undo(() => stock.Put(n)); } else { n = 2; Undo(() => stock.Put(n)); }")]
     [InlineData("var n = 1; if (Id == \"\") { Undo(() => stock.Put(n)); return 1; } n = 2;")]
     [InlineData("int n; try { n = await stock.Take(1); } catch (ActorRefusedException) { n = 0; } Undo(() => stock.Put(n));")]
-    [InlineData("Undo(async () => { for (var i = 0; i < 3; i++) await Step(\"a\", (k, t) => pay.Charge(i)); });")]
+    [InlineData("Undo(async () => { for (var i = 0; i < 3; i++) await Step($\"{i}\", (k, t) => pay.Charge(i)); });")]
     [InlineData("await Do(() => pay.Charge(DateTime.Now));", "Task<T> Do<T>(Func<Task<T>> f) => Step(\"a\", (k, t) => f());")]
     [InlineData("await Step(\"a\", Work);", "Task Work(string k, CancellationToken t) => Task.Delay(5, t);")]
     [InlineData("Func<string, CancellationToken, Task>[] fs = [(k, t) => pay.Charge(k)]; await Step(\"a\", fs[0]);")]

@@ -25,18 +25,24 @@ internal sealed class FunctionStep : AttemptRequest
     private readonly string? _trace;
 
     private FunctionStep(
-        WorkflowRun run, string name, RetryPolicy? retry, TimeSpan? timeout,
+        WorkflowRun run, StepName name, RetryPolicy? retry, TimeSpan? timeout,
         Func<StepFake?, string, CancellationToken, Task<Outcome>> function)
-        : base(new HistoryEntry(EntryKind.Began, At: 0) { Type = StepType.Function, Name = name }, retry ?? DefaultRetry)
+        : base(BeginningOf(name), retry ?? DefaultRetry)
     {
         (_run, _timeout, _trace) = (function, timeout, run.Trace);
-        if (name is not { Length: > 0 and <= MaxNameLength })
+        if (name.Name is not { Length: > 0 and <= MaxNameLength })
             throw run.Refuse($"has a step without a name of 1 to {MaxNameLength} characters");
+        if (name.Item is { Length: 0 or > MaxNameLength })
+            throw run.Refuse($"gives the step '{name.Name}' an item that does not have 1 to {MaxNameLength} characters");
+        if (!run.StepNames.Add(name))
+            throw run.Refuse(
+                $"asks for {name} twice in one run, so a replay could mix the two up: give each a name or an item of its own, as "
+                + "in Step(\"pay\", payee.Id, …)");
         if (timeout?.TotalMilliseconds is < 1 or > 86_400_000)
-            throw run.Refuse($"gives the step '{name}' a timeout of {timeout}: use 1 millisecond to one day");
+            throw run.Refuse($"gives {name} a timeout of {timeout}: use 1 millisecond to one day");
         if (retry?.Checked() is { Parks: false })
             throw run.Refuse(
-                $"gives the step '{name}' a RetryPolicy that drops it, although it may have taken effect: set only MaxAttempts, "
+                $"gives {name} a RetryPolicy that drops it, although it may have taken effect: set only MaxAttempts, "
                 + "and throw ActorRefusedException in the function to go on without it");
     }
 
@@ -44,23 +50,23 @@ internal sealed class FunctionStep : AttemptRequest
     public static bool IsRunning => Inside.Value;
 
     public static async Task<T> RunAsync<T>(
-        WorkflowRun run, string name, Func<string, CancellationToken, Task<T>> function, RetryPolicy? retry, TimeSpan? timeout)
+        WorkflowRun run, StepName name, Func<string, CancellationToken, Task<T>> function, RetryPolicy? retry, TimeSpan? timeout)
     {
         ArgumentNullException.ThrowIfNull(function);
         if (typeof(T).IsAssignableTo(typeof(Task)) || typeof(T).Name is "ValueTask" or "ValueTask`1")
-            throw run.Refuse($"has the step '{name}', whose function returns a task without awaiting it: add the await");
-        var (values, id, subject) = (run.Values, run.Id, $"The result of the step '{name}'");
+            throw run.Refuse($"has {name}, whose function returns a task without awaiting it: add the await");
+        var (values, id, subject) = (run.Values, run.Id, $"The result of {name}");
         var step = new FunctionStep(run, name, retry, timeout, async (fake, key, stop) => values.ToOutcome(
             fake is null ? await function(key, stop).ConfigureAwait(true) : As<T>(await fake(id, key, stop).ConfigureAwait(true)),
             subject,
             MaxResultBytes));
         var ended = await run.BeginAsync(step).ConfigureAwait(true);
-        if (ended.Value is null) throw run.Refuse($"expects a result of the step '{name}', which had none when it ran");
-        return await run.ReadAsync<T>(ended.Value, $"the result of the step '{name}'").ConfigureAwait(true);
+        if (ended.Value is null) throw run.Refuse($"expects a result of {name}, which had none when it ran");
+        return await run.ReadAsync<T>(ended.Value, $"the result of {name}").ConfigureAwait(true);
     }
 
     public static Task RunAsync(
-        WorkflowRun run, string name, Func<string, CancellationToken, Task> function, RetryPolicy? retry, TimeSpan? timeout)
+        WorkflowRun run, StepName name, Func<string, CancellationToken, Task> function, RetryPolicy? retry, TimeSpan? timeout)
     {
         ArgumentNullException.ThrowIfNull(function);
         var id = run.Id;
@@ -76,6 +82,9 @@ internal sealed class FunctionStep : AttemptRequest
         {
             Timeout = _timeout ?? job.Host.HandlerTimeout,
         };
+
+    private static HistoryEntry BeginningOf(StepName name) =>
+        new(EntryKind.Began, At: 0) { Type = StepType.Function, Name = name.Name, Text = name.Item };
 
     private static T As<T>(object? faked) => faked is T || (faked is null && default(T) is null)
         ? (T)faked!

@@ -9,7 +9,6 @@ internal sealed class History(Guid run)
 {
     private readonly SortedDictionary<int, OpenStep> _open = [];
     private readonly Dictionary<string, Queue<(int Place, HistoryEntry Entry)>> _unread = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _functions = new(StringComparer.Ordinal);
 
     public Guid Run => run;
 
@@ -42,9 +41,13 @@ internal sealed class History(Guid run)
     /// <summary>Returns the oldest unread signal of a name; null if there is none.</summary>
     public HistoryEntry? FirstUnread(string name) => _unread.GetValueOrDefault(name)?.Peek().Entry;
 
+    /// <summary>Returns a sentence for an operator, whose orders to a parent don't help its child; null without one.</summary>
+    public string? DescribeWaitForChild() => Open.FirstOrDefault(step => step.Began.Type == StepType.Child) is { } wait
+        ? $"It waits for its child {wait.Began.Actor}: if that is paused, resume, force or terminate the child."
+        : null;
+
     /// <summary>Returns a step as it would be if it began next.</summary>
-    public OpenStep Next(HistoryEntry began) =>
-        new(run, began, began.Type == StepType.Function ? _functions.GetValueOrDefault(began.Name!) : 0);
+    public OpenStep Next(HistoryEntry began) => new(run, began);
 
     /// <returns>The entry with what the method gets: for a wait that has received a signal, that; otherwise the same.</returns>
     public HistoryEntry Add(HistoryEntry entry)
@@ -53,10 +56,7 @@ internal sealed class History(Guid run)
         switch (entry.Kind)
         {
             case EntryKind.Started: Start = entry; break;
-            case EntryKind.Began:
-                var step = _open[Steps = entry.Step] = Next(entry);
-                if (entry.Type == StepType.Function) _functions[entry.Name!] = step.Occurrence + 1;
-                break;
+            case EntryKind.Began: _open[Steps = entry.Step] = Next(entry); break;
             case EntryKind.Ended or EntryKind.Refused or EntryKind.Dropped: _open.Remove(entry.Step); break;
             case EntryKind.Received: return _open.Remove(entry.Step, out var wait) ? Take(wait.Began.Name!) : entry;
             case EntryKind.Signalled:
@@ -88,8 +88,7 @@ internal sealed class History(Guid run)
 /// <summary>A step that has begun and not ended.</summary>
 /// <param name="run">The id of its run.</param>
 /// <param name="began">Its beginning.</param>
-/// <param name="occurrence">The number of earlier functions with its name.</param>
-internal sealed class OpenStep(Guid run, HistoryEntry began, int occurrence)
+internal sealed class OpenStep(Guid run, HistoryEntry began)
 {
     /// <summary>The number of failures that its receiver remembers.</summary>
     private int _answers;
@@ -97,8 +96,6 @@ internal sealed class OpenStep(Guid run, HistoryEntry began, int occurrence)
     public HistoryEntry Began => began;
 
     public int Number => began.Step;
-
-    public int Occurrence => occurrence;
 
     /// <summary>Whether it is a function or a call, and no wait.</summary>
     public bool HasAttempts => began.Type is StepType.Function or StepType.Command or StepType.Query;
@@ -124,7 +121,7 @@ internal sealed class OpenStep(Guid run, HistoryEntry began, int occurrence)
     public bool IsChildCancelled { get; private set; }
 
     /// <summary>Parallel branches may begin in another order after a restore, so this does not depend on the number.</summary>
-    public string Key => new Guid(RecordIds.Hash($"{run} step {occurrence} {began.Name}").Span).ToString();
+    public string Key => new Guid(RecordIds.Hash($"{run} step {began.Name!.Length} {began.Name} {began.Text}").Span).ToString();
 
     /// <summary>The id of its current call. A receiver remembers a failure under the id that it had.</summary>
     public ByteString CallId => IdOf(_answers);

@@ -23,7 +23,7 @@ internal sealed record HistoryEntry(EntryKind Kind, long At, int Step = 0)
     [JsonIgnore(Condition = IfUnset)]
     public string? Actor { get; init; }
 
-    /// <summary>The start of a call's arguments, an error, a refusal or a reason.</summary>
+    /// <summary>The item of a function, the start of a call's arguments, an error, a refusal or a reason.</summary>
     [JsonIgnore(Condition = IfUnset)]
     public string? Text { get; init; }
 
@@ -65,12 +65,13 @@ internal sealed record HistoryEntry(EntryKind Kind, long At, int Step = 0)
     /// <summary>Whether two beginnings are those of the same step. The lengths of waits may differ.</summary>
     public bool Matches(HistoryEntry other) =>
         (Type, Name, Actor, IsUndo) == (other.Type, other.Name, other.Actor, other.IsUndo)
+        && (Type != StepType.Function || Text == other.Text)
         && (Arguments is null || Arguments.ToStep().HasArgumentsOf(other.Arguments!.ToStep()));
 
     /// <summary>Describes a step by its beginning.</summary>
     public string Describe() => Type switch
     {
-        StepType.Function => $"the step '{Name}'",
+        StepType.Function => new StepName(Name!, Text).ToString(),
         StepType.Command or StepType.Query => $"the call of {Name} {Text} to {Actor}",
         StepType.Delay => "a delay",
         StepType.Signal => $"the wait for {Name}",

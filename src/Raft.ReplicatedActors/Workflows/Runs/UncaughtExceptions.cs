@@ -14,11 +14,27 @@ internal sealed class UncaughtExceptions
 
     private readonly List<Exception> _thrown = [];
 
+    /// <summary>Each refusal of the run, the oldest first. The limit of steps bounds them.</summary>
+    private readonly HashSet<Exception> _refusals = [];
+
     /// <summary>.NET has no other notice of an exception that stays in a task.</summary>
     static UncaughtExceptions() => AppDomain.CurrentDomain.FirstChanceException +=
         static (_, thrown) => (SynchronizationContext.Current as MethodThread)?.Exceptions.Add(thrown.Exception);
 
-    /// <summary>Returns the first one, and forgets all; null if there is none.</summary>
+    /// <summary>The first refusal that is still in a task, where it may never have been thrown; null for none.</summary>
+    public Exception? Refusal => _refusals.FirstOrDefault(one => new StackTrace(one).FrameCount == 0 || HasEndedAsyncMethod(one));
+
+    /// <summary>Returns the exception for the task of a refused step.</summary>
+    public Exception NewRefusal(string message)
+    {
+        var refusal = new ActorRefusedException(message);
+        _refusals.Add(refusal);
+        return refusal;
+    }
+
+    public void ForgetRefusals() => _refusals.Clear();
+
+    /// <summary>Returns the first one that is no refusal, and forgets those; null if there is none.</summary>
     public Exception? Take()
     {
         var first = _thrown.Find(HasEndedAsyncMethod);
@@ -38,6 +54,7 @@ internal sealed class UncaughtExceptions
 
     private void Add(Exception thrown)
     {
+        if (thrown is ActorRefusedException) _refusals.Add(thrown);
         if (thrown is ActorRefusedException or OperationCanceledException || _thrown.Contains(thrown)) return;
         if (_thrown.Count == MaxCount) _thrown.RemoveAll(earlier => !HasEndedAsyncMethod(earlier));
         if (_thrown.Count < MaxCount) _thrown.Add(thrown);

@@ -127,8 +127,7 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
     private void Obey(WorkflowOrder order)
     {
         RequireOpen(order == WorkflowOrder.Terminate ? "it can't be terminated" : "it can't go on");
-        if (order == WorkflowOrder.ForceCancel && State.Status != WorkflowStatus.Paused)
-            throw new ActorRefusedException($"{Name} is not paused, so cancel it without force.");
+        if (order == WorkflowOrder.ForceCancel && State.Status != WorkflowStatus.Paused) throw NothingToForce();
         Turn(
             turn =>
             {
@@ -136,6 +135,15 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
                 else turn.Resume(isForced: order == WorkflowOrder.ForceCancel);
             },
             runsMethod: order != WorkflowOrder.Terminate);
+    }
+
+    private ActorRefusedException NothingToForce()
+    {
+        var history = LoadedRun.Replay(State, method: null).History;
+        return new(history.DescribeWaitForChild() is { } wait ? $"{Name} is not paused itself. {wait}"
+            : history.IsCancelled || State.Status == WorkflowStatus.Undoing
+                ? $"{Name} is not paused, and undoes its work once its steps have ended."
+            : $"{Name} is not paused, so cancel it without force.");
     }
 
     private void RequireOpen(string so)

@@ -65,6 +65,9 @@ internal sealed class WorkflowRun
 
     public WorkflowValues Values { get; }
 
+    /// <summary>Those of the functions for which the method has asked.</summary>
+    public HashSet<StepName> StepNames { get; } = [];
+
     /// <summary>The functions and calls that the history lacks, the oldest first.</summary>
     public LinkedList<StepRequest> NewAttempts { get; } = new();
 
@@ -237,8 +240,8 @@ internal sealed class WorkflowRun
         {
             Refuse($"differs from its history: it has cancelled step {entry.Step}, which had an end of its own");
         }
-        else if (entry.Kind == EntryKind.Refused) request.SetException(new ActorRefusedException(entry.Text!));
-        else if (entry.Kind == EntryKind.Dropped) request.Cancel();
+        else if (entry.Kind == EntryKind.Refused) request.SetException(_thread.Exceptions.NewRefusal(entry.Text!));
+        else if (entry.Kind == EntryKind.Dropped) Skip(request);
         else request.SetResult(content);
     }
 
@@ -305,6 +308,7 @@ internal sealed class WorkflowRun
         await (_settled = new TaskCompletionSource()).Task.ConfigureAwait(true);
         if (_thread.Exceptions.Take() is { } hidden) await FailAsync(Threw("A branch", hidden)).ConfigureAwait(true);
         _isUndoing = true;
+        _thread.Exceptions.ForgetRefusals();
         while (_undo.TryPop(out var action))
         {
             try
@@ -315,6 +319,7 @@ internal sealed class WorkflowRun
             {
                 // The user's code may throw anything.
                 await FailAsync(Threw("An undo action", e)).ConfigureAwait(true);
+                _thread.Exceptions.ForgetRefusals();
             }
         }
 
@@ -328,6 +333,9 @@ internal sealed class WorkflowRun
         if (_open.Values.Concat(NewAttempts).Concat(NewWaits).FirstOrDefault(request => !request.IsWait) is { } left)
             Refuse($"{how} without having awaited {left.Began.Describe()}");
         else if (_thread.Exceptions.Take() is { } hidden) Stop(Threw("A branch", hidden));
+        else if (_thread.Exceptions.Refusal is { } unseen)
+            Refuse($"{how} although nothing has caught the refusal \"{unseen.Message}\": await each task, and catch the refusals "
+                + "of parallel steps within their branches");
         else End = end;
     }
 }

@@ -241,7 +241,8 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         else
         {
             state.Status = Method.UndoReason is null ? WorkflowStatus.Running : WorkflowStatus.Undoing;
-            state.Reason = Method.UndoReason is { } why ? ErrorTexts.Shortened(why) : null;
+            var why = Method.IsStopping ? $"{Method.UndoReason} {History.DescribeWaitForChild()}".Trim() : "";
+            state.Reason = why is "" ? null : ErrorTexts.Shortened(why);
         }
     }
 

@@ -138,6 +138,7 @@ internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) 
 
     private Task<int> ChargeAsync(string name, int leg, bool isRefused) => Step(
         name,
+        $"leg {Math.Abs(leg)}",
         (key, stop) =>
         {
             agency.OnStep(Id, key);

@@ -18,7 +18,7 @@ internal sealed class ThreeSteps : Workflow<int, int>
 internal sealed class FanOut : Workflow<int, int>
 {
     protected override async Task<int> Run(int steps) =>
-        (await Task.WhenAll(Enumerable.Range(0, steps).Select(_ => Step("item", (_, _) => Task.FromResult(1))))).Sum();
+        (await Task.WhenAll(Enumerable.Range(0, steps).Select(i => Step("item", $"{i}", (_, _) => Task.FromResult(1))))).Sum();
 }
 
 /// <summary>Sleeps for so many days.</summary>
@@ -34,7 +34,7 @@ internal sealed class Ticker(StepClock clock) : Workflow<int>
 
     protected override async Task Run(int milliseconds)
     {
-        for (var i = 0; i < StepsOfRun; i++) await Step("tick", (_, token) => clock.TickAsync(milliseconds, token));
+        for (var i = 0; i < StepsOfRun; i++) await Step("tick", $"{i}", (_, token) => clock.TickAsync(milliseconds, token));
         await ContinueWith(milliseconds);
     }
 }

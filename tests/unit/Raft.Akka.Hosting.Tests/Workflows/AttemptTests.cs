@@ -22,7 +22,7 @@ public sealed class AttemptTests
     [Fact]
     public void A_call_gets_a_new_id_only_after_a_failure_that_its_receiver_remembers()
     {
-        var step = new OpenStep(Guid.Empty, new HistoryEntry(EntryKind.Began, At: 0, Step: 1) { Type = StepType.Command }, 0);
+        var step = new OpenStep(Guid.Empty, new HistoryEntry(EntryKind.Began, At: 0, Step: 1) { Type = StepType.Command });
 
         step.Add(new HistoryEntry(EntryKind.Interrupted, At: 0, Step: 1) { Due = 0 });
         step.Add(new HistoryEntry(EntryKind.Failed, At: 0, Step: 1) { Due = 0 });

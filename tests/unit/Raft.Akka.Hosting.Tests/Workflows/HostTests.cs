@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
 using Raft.Hosting.Tests.Hosts;
+using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Workflows;
 
 namespace Raft.Hosting.Tests.Workflows;
@@ -79,6 +81,21 @@ public sealed class HostTests : IDisposable
 
         Assert.DoesNotContain("after", play.Log);
         Assert.Equal(10, await node.Actors.Get<IShelf>("shelf").Count());
+    }
+
+    [Fact]
+    public async Task An_operator_gives_orders_in_a_group_above_its_quota()
+    {
+        var play = new Play(async (w, _) =>
+            await w.Work("large", _ => Task.FromResult(new string('x', 200_000))) + await w.Wait<int>());
+        await using var node = await StartAsync(play, "MaxStateBytes=100KiB");
+        var workflows = node.Get<ActorInspector>().Workflows;
+        await node.Actors.GetWorkflow<Script>("a").StartAsync(0);
+        await Eventually.GetAsync(() => workflows.FindAsync(nameof(Script), "a"), found => found!.Steps.Count == 2);
+        await Assert.ThrowsAsync<NoSpaceException>(() => node.Actors.GetWorkflow<Script>("b").StartAsync(0));
+
+        Assert.Equal(WorkflowStatus.Running, (await workflows.ResumeAsync(nameof(Script), "a")).Status);
+        Assert.Equal(WorkflowStatus.Undone, (await workflows.CancelAsync(nameof(Script), "a")).Status);
     }
 
     [Fact]

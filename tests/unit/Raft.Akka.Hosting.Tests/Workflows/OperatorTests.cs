@@ -74,7 +74,7 @@ public sealed class OperatorTests
     [Fact]
     public void A_history_of_several_pages_is_read_whole_and_is_that_of_the_present_run() => new Play(async (w, input) =>
     {
-        await Task.WhenAll(Enumerable.Range(0, 150).Select(_ => w.Work("a", _ => Task.FromResult(new string('x', 1000)))));
+        await Task.WhenAll(Enumerable.Range(0, 150).Select(i => w.Work($"{i}", _ => Task.FromResult(new string('x', 1000)))));
         return input == 0 ? await w.Again(1) : "";
     }).Test(async (test, flow) =>
     {
@@ -169,6 +169,20 @@ public sealed class OperatorTests
             Assert.Equal((90, 30, null), (first.Count + rest.Count, first.StillPaused + rest.StillPaused, rest.Next));
         });
     }
+
+    [Fact]
+    public void Orders_to_the_parent_of_a_paused_child_point_to_that_child() => new Play((w, input) => input == 0
+        ? w.Other("child").RunAsync(1)
+        : w.Do("charge", then: () => throw new IOException(), retry: Once)).Test(async (test, flow) =>
+    {
+        const string Advice = "It waits for its child Script/child: if that is paused, resume, force or terminate the child.";
+        Assert.Equal(Advice, (await test.Workflows.CancelAsync(Kind, "a")).Reason);
+        await test.Workflows.ForceCancelAsync(Kind, "a").RefusedAsync(Advice);
+
+        await test.Workflows.ForceCancelAsync(Kind, "child");
+
+        await flow.GetResultAsync().RefusedAsync("was cancelled");
+    });
 
     [Fact]
     public void A_wrong_kind_status_or_position_is_refused() => new Play((w, _) => w.Do("a")).Test(async (test, _) =>

@@ -17,7 +17,10 @@ public sealed class PauseTests
         ["uses a member of its workflow within a step"] = w => w.Work("a", _ => Task.FromResult(w.UtcNow)),
         ["returns without having awaited the step 'a'"] = w => Task.FromResult(w.Do("a")),
         ["has 600002 bytes, and a workflow can keep 500 KiB"] = w => w.Work("a", _ => Task.FromResult(new string('x', 600_000))),
-        ["has more than 10000 steps"] = w => Task.WhenAll(Enumerable.Range(0, 10_001).Select(_ => w.Do("a"))),
+        ["has more than 10000 steps"] = w => Task.WhenAll(Enumerable.Range(0, 10_001).Select(i => w.Do("a", item: i))),
+        ["asks for the step 'a' twice in one run"] = w => Task.WhenAll(w.Do("a"), w.Do("a")),
+        ["asks for the step 'a' for 'x' twice in one run"] = w => Task.WhenAll(w.Do("a", item: "x"), w.Do("a", item: "x")),
+        ["an item that does not have 1 to 200 characters"] = w => w.Do("a", item: ""),
         ["returns a task without awaiting it"] = w => w.Work("a", _ => Task.FromResult(Task.CompletedTask)),
         ["which no signal is exactly"] = w => w.Wait<IDisposable>(),
         ["await RunAsync, which runs it as a child"] = w => w.Other("b").GetResultAsync(),
@@ -144,6 +147,92 @@ public sealed class PauseTests
     }
 
     [Fact]
+    public void A_loop_that_a_deploy_has_reordered_pays_nobody_twice()
+    {
+        string[] payees = ["bob", "ann"];
+        var play = new Play(async (w, input) =>
+        {
+            foreach (var payee in payees) await Task.WhenAll(w.Do("pay", item: payee), w.Sleep(1));
+            return "";
+        });
+        play.Test(async (test, flow) =>
+        {
+            payees = ["ann", "bob"];
+            await test.AdvanceAsync(3 * Day);
+            await flow.PausedAsync("was the step 'pay' for 'bob', and this build asks for the step 'pay' for 'ann'");
+            Assert.Equal(["pay bob"], play.Log);
+        });
+    }
+
+    [Fact]
+    public void A_fan_out_that_a_deploy_has_reordered_gives_each_item_its_own_step()
+    {
+        string[] payees = ["bob", "ann"];
+        var play = new Play(async (w, input) => string.Concat(await Task.WhenAll(payees.Select(
+            payee => w.Do("pay", seconds: payee == "ann" ? 10 : 0, item: payee)))));
+        play.Test(async (test, flow) =>
+        {
+            payees = ["cy", "ann", "bob"];
+            await flow.GetResultAsync();
+            Assert.Equal(["pay bob", "pay ann", "pay cy"], play.Log);
+            Assert.Equal(3, play.Keys.Distinct().Count());
+        });
+    }
+
+    [Theory]
+    [InlineData("command")]
+    [InlineData("result")]
+    [InlineData("child")]
+    [InlineData("second of all")]
+    public void A_refusal_that_the_method_never_sees_pauses_it_at_its_end(string refused) => new Play(async (w, input) =>
+    {
+        if (input == 1) throw new ActorRefusedException("It is shut.");
+        await w.Shelf.Jam(refused is "command" or "second of all");
+        var task = refused switch
+        {
+            "command" => w.Shelf.Put(1),
+            "result" => w.Do("a", then: () => throw new ActorRefusedException("It is shut.")),
+            "child" => w.Other("b").RunAsync(1),
+            _ => Record.ExceptionAsync(() => Task.WhenAll(w.Shelf.Put(1), w.Shelf.Put(2))),
+        };
+        return await w.Do("slow", seconds: 1);
+    }).Test(async (test, flow) =>
+    {
+        await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+        await flow.PausedAsync("returns although nothing has caught the refusal \"It is shut.\"");
+    });
+
+    [Fact]
+    public void A_refusal_that_an_undo_action_never_sees_pauses_the_workflow() => new Play(async (w, input) =>
+    {
+        await w.Shelf.Jam(true);
+        w.Undo(() => ((Task[])[w.Shelf.Put(1), w.Do("slow", seconds: 1)])[1]);
+        throw new ActorRefusedException("No.");
+    }).Test(async (test, flow) =>
+    {
+        await test.AdvanceAsync(TimeSpan.FromSeconds(5));
+        await flow.PausedAsync("ends its undo actions although nothing has caught the refusal \"It is shut.\"");
+    });
+
+    [Fact]
+    public void Refusals_that_each_branch_catches_do_not_pause() => new Play(async (w, input) =>
+    {
+        async Task<int> TakeAsync(int count)
+        {
+            try
+            {
+                return await w.Shelf.Take(count);
+            }
+            catch (ActorRefusedException)
+            {
+                return 0;
+            }
+        }
+
+        return $"{(await Task.WhenAll(TakeAsync(20), TakeAsync(1), TakeAsync(30))).Sum()}";
+    }).Test(async (test, flow) => Assert.Equal("9", await flow.GetResultAsync()));
+
+    [Fact]
     public void An_exception_that_the_method_catches_does_not_pause() => new Play(async (w, input) =>
     {
         async Task<string> ParseAsync() => $"{int.Parse(await w.Do("x"), provider: null)}";
@@ -230,7 +319,8 @@ public sealed class PauseTests
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public void A_history_that_outgrows_its_limit_pauses_that_workflow_alone() => new Play(async (w, count) =>
     {
-        await Task.WhenAll(Enumerable.Range(0, count).Select(_ => w.Work("a", _ => Task.FromResult(new string('x', 500_000)))));
+        await Task.WhenAll(
+            Enumerable.Range(0, count).Select(i => w.Work($"{i}", _ => Task.FromResult(new string('x', 500_000)))));
         return await w.Do("end");
     }).Simulation.Test(async test =>
     {

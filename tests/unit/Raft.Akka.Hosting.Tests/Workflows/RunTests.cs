@@ -14,11 +14,11 @@ public sealed class RunTests
     public void Each_step_and_call_takes_effect_once_although_the_method_is_replayed()
     {
         var play = new Play(
-            async (w, _) => $"{await w.Do("a")} {await w.Shelf.Take(3)} {await w.Do("a")} {await w.Shelf.Count()}");
+            async (w, _) => $"{await w.Do("a")} {await w.Shelf.Take(3)} {await w.Do("b")} {await w.Shelf.Count()}");
         play.Test(async (test, flow) =>
         {
-            Assert.Equal("a 7 a 7", await flow.GetResultAsync());
-            Assert.Equal(["a", "a"], play.Log);
+            Assert.Equal("a 7 b 7", await flow.GetResultAsync());
+            Assert.Equal(["a", "b"], play.Log);
             Assert.Equal(2, play.Keys.Distinct().Count());
             Assert.NotNull((await flow.GetStatusAsync())!.EndedAt);
         });
@@ -31,7 +31,7 @@ public sealed class RunTests
     [Fact]
     public void A_workflow_gets_to_its_end_through_failovers() => new Play(async (w, count) =>
         {
-            for (var i = 0; i < count; i++) await w.Shelf.Take((await w.Do("x", seconds: 0.05)).Length);
+            for (var i = 0; i < count; i++) await w.Shelf.Take((await w.Do("x", seconds: 0.05, item: i)).Length);
             return $"{await w.Shelf.Count()}";
         })
         .Simulation.WithFailovers(new SeedRange(1, 2))
@@ -221,7 +221,7 @@ public sealed class RunTests
     public void A_fan_out_runs_a_hundred_steps_at_a_time()
     {
         var play = new Play(
-            async (w, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 250).Select(i => w.Do("x", 10)))).Length}");
+            async (w, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 250).Select(i => w.Do("x", 10, item: i)))).Length}");
         play.Test(async (test, flow) =>
         {
             Assert.Equal(100, play.Keys.Count);
@@ -235,7 +235,7 @@ public sealed class RunTests
     {
         var play = new Play(async (w, count) => count == 0
             ? await w.Do("quick")
-            : $"{(await Task.WhenAll(Enumerable.Range(0, count).Select(i => w.Do("slow", 20)))).Length}");
+            : $"{(await Task.WhenAll(Enumerable.Range(0, count).Select(i => w.Do("slow", 20, item: i)))).Length}");
         play.Simulation.Test(async test =>
         {
             var slow = Enumerable.Range(0, 6).Select(i => test.Actors.GetWorkflow<Script>($"s{i}")).ToArray();

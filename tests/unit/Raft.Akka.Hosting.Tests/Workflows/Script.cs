@@ -17,17 +17,19 @@ public sealed class Script(Stage stage) : Workflow<int, string>
     public new Guid NewGuid() => base.NewGuid();
 
     /// <summary>A step that notes its name in the stage, after some virtual time.</summary>
-    public Task<string> Do(string name, double seconds = 0, Action? then = null, RetryPolicy? retry = null) => Step(
-        name,
-        async (key, token) =>
+    public Task<string> Do(string name, double seconds = 0, Action? then = null, RetryPolicy? retry = null, object? item = null)
+    {
+        return item is null ? Step(name, RunAsync, retry) : Step(name, $"{item}", RunAsync, retry);
+
+        async Task<string> RunAsync(string key, CancellationToken token)
         {
             stage.Keys.Add(key);
             if (seconds > 0) await Task.Delay(TimeSpan.FromSeconds(seconds), stage.Time, token);
             then?.Invoke();
-            stage.Log.Add(name);
+            stage.Log.Add($"{name} {item}".TrimEnd());
             return name;
-        },
-        retry);
+        }
+    }
 
     public Task<T> Work<T>(string name, Func<CancellationToken, Task<T>> function, TimeSpan? timeout = null) =>
         Step(name, (_, token) => function(token), timeout: timeout);

@@ -82,11 +82,18 @@ public sealed class SimulatedTests
         StringComparison.Ordinal);
 
     [Fact]
+    public void A_test_that_waits_for_a_sleeping_workflow_is_told_to_advance_the_time() => Assert.Contains(
+        "Script/a waits for a later date: let that time pass with AdvanceAsync",
+        Assert.Throws<ScenarioException>(() => new Play(async (w, _) => $"{await w.WaitFor(1)}").Simulation
+            .Test(test => test.Actors.GetWorkflow<Script>("a").RunAsync(0))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void Settling_waits_for_a_long_chain_of_steps_but_not_for_one_that_sleeps()
     {
         var play = new Play(async (w, _) =>
         {
-            for (var i = 0; i < 40; i++) await w.Do($"{await w.Shelf.Take(0)}", seconds: 0.02);
+            for (var i = 0; i < 40; i++) await w.Do($"{await w.Shelf.Take(0)}", seconds: 0.02, item: i);
             return await w.Do("slow", seconds: 20);
         });
         play.Simulation.Test(async test =>

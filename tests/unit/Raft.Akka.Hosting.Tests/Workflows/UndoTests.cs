@@ -210,6 +210,22 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public void A_failed_step_that_the_method_never_awaits_does_not_let_it_be_done_by_force() => new Play((w, input) =>
+    {
+        _ = w.Do("charge", then: () => throw new IOException(), retry: new() { MaxAttempts = 1 });
+        return w.Do("ship", seconds: 10);
+    }).Test(async (test, flow) =>
+    {
+        await test.OrderAsync(WorkflowOrder.ForceCancel);
+        await flow.GetResultAsync().RefusedAsync("may not be undone");
+    });
+
+    [Fact]
+    public void A_fan_out_with_several_refusals_and_without_undo_actions_needs_no_operator() => new Play(
+            async (w, _) => $"{await Task.WhenAll(w.Shelf.Take(20), w.Shelf.Take(1), w.Shelf.Take(30))}")
+        .Test((_, flow) => flow.GetResultAsync().RefusedAsync("Too few are left."));
+
+    [Fact]
     public void A_forced_cancellation_says_that_it_has_skipped_an_undo_action()
     {
         var play = new Play((w, input) =>
