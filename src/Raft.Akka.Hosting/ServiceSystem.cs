@@ -157,7 +157,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
                 // The journal is closed in order, and its folder is free for the next start.
                 system.Terminate().GetAwaiter().GetResult();
                 var why = StoredJournals.Reword(e.Message, key => $"Raft:{ServiceSettings.NameOf(key)}");
-                throw new RaftConfigurationException(why, e);
+                throw new RaftConfigurationException(why, e) { IsBrief = true };
             }
         }
 

@@ -7,4 +7,10 @@ public sealed class RaftConfigurationException(string message, Exception? inner 
 {
     /// <summary>The exit code of a service that has a wrong setting.</summary>
     internal const int ExitCode = 2;
+
+    /// <summary>Whether the message says all, so that a host which logs the failed start leaves out the stack trace.</summary>
+    internal bool IsBrief { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => IsBrief ? Message : base.ToString();
 }

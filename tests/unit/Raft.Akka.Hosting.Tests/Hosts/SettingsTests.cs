@@ -158,7 +158,7 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("LeaseReads=all PreVote=false", "raft.lease-reads is all, and needs raft.pre-vote")]
     [InlineData("ElectionTimeoutMin=4s ElectionTimeoutMax=2s", "raft.election-timeout-max (2000 ms) must be above")]
-    public async Task Settings_that_do_not_fit_together_are_refused_before_akka_logs_a_stack_trace(string settings, string why)
+    public async Task Settings_that_do_not_fit_together_are_refused_without_a_stack_trace(string settings, string why)
     {
         using var root = new TempFolder();
         await using var app = Service.Builder(root, "Production", settings.Split(' '))
@@ -167,6 +167,7 @@ public sealed class SettingsTests
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => app.StartAsync());
 
         Assert.StartsWith(why, refused.Message, StringComparison.Ordinal);
+        Assert.Equal(refused.Message, refused.ToString());
     }
 
     [Fact]
