@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Net.Http.Json;
 using System.Runtime;
 using System.Text.Json.Nodes;
 using Raft.Benchmarks.Method;
@@ -56,7 +55,7 @@ internal sealed class RestateCluster : IBenchmarkedCluster
         }
         catch
         {
-            foreach (var process in cluster._processes) await Console.Error.WriteAsync(process.Output);
+            foreach (var process in cluster._processes) await Console.Error.WriteAsync(process.Output, CancellationToken.None);
             await cluster.DisposeAsync();
             throw;
         }
