@@ -20,9 +20,6 @@ internal sealed class TopicSender(ActorJob job, TopicState state)
     /// <summary>So few subscribers get an event with its own commit, which saves them another.</summary>
     public const int MaxDirect = 8;
 
-    /// <summary>The longest name of a receiver, in UTF-8.</summary>
-    private static readonly string LongestName = new('x', 3 * ActorName.MaxLength);
-
     private int _rows = job.Host.TopicBatch;
     private int _bytes = 256 << 10;
 
@@ -66,13 +63,13 @@ internal sealed class TopicSender(ActorJob job, TopicState state)
     private List<Mailing> MailingsOf(object value)
     {
         var implied = ImplicitSubscribers.MessagesOf(job, value).ToList();
-        var mailings = implied.ConvertAll(MailingOf);
+        var mailings = implied.ConvertAll(call => MailingOf(call, call.Name));
         foreach (var audience in state.Audiences)
         {
             if (Subscribers.WrapperOf(job, audience.Kind, audience.Type, audience.FullType, value.GetType()) is not { } wrapper)
                 continue;
             var call = Subscribers.CallOf(job, audience.Kind, audience.Type, wrapper, value);
-            mailings.Add(MailingOf(call) with
+            mailings.Add(MailingOf(call, longestName: new string('x', audience.NameBytes)) with
             {
                 Audience = audience.Number,
                 Except = implied.Find(one => one.Kind == audience.Kind)?.Name,
@@ -83,9 +80,9 @@ internal sealed class TopicSender(ActorJob job, TopicState state)
     }
 
     /// <summary>A message that can't be delivered must fail here, and not hold up the backlog.</summary>
-    private Mailing MailingOf(Call call)
+    private Mailing MailingOf(Call call, string longestName)
     {
-        job.Sequencer.Outbox.RequireFit(job.Key, new Call(call.InRequest()) { Name = LongestName });
+        job.Sequencer.Outbox.RequireFit(job.Key, new Call(call.InRequest()) { Name = longestName });
         job.Context.Add(new PassEvent(Effect: null, call.ShapeId));
         var effect = new ActorEffect { Call = call, Trace = job.Span is { } span ? Spans.ParentOf(span).Value : "" };
         return new Mailing(state.LastNumber + 1) { Effect = effect.ToByteArray() };

@@ -47,6 +47,9 @@ internal sealed class Audience
 
     public int Count { get; set; }
 
+    /// <summary>The size in UTF-8 of the longest name that one of them has had.</summary>
+    public int NameBytes { get; set; }
+
     public static string KeyOf(long audience, string name) => FormattableString.Invariant($"{audience}/{name}");
 }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Activations.Subscriptions;
 using Raft.ReplicatedActors.Kinds;
@@ -57,6 +58,7 @@ internal readonly struct TopicSubscribers(ActorJob job, TopicState state)
     {
         var key = Audience.KeyOf(audience.Number, name);
         if (!state.Subscribers.TryGetValue(key, out var row)) audience.Count++;
+        audience.NameBytes = Math.Max(audience.NameBytes, Encoding.UTF8.GetByteCount(name));
         if (row?.IsOn() == true && row.Id == change.Noted) return change with { Id = row.Id };
         long[] turns = row?.IsOn() == true ? row.Turns : [.. row?.Turns ?? [], state.LastNumber];
         state.Subscribers[key] = new Subscriber(change.Id, HasEvents: false, turns);

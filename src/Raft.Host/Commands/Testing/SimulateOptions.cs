@@ -49,6 +49,7 @@ internal sealed class SimulateOptions
         + "slots, which move with such actors from one group to all --groups; "
         + "states, with indexes, stored collections and a projection; "
         + "workflows, with undo, signals and children; "
+        + "topics, whose subscribers come and go; "
         + "group-count, where processes learn whether their service has one group or four; "
         + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "
@@ -157,6 +158,7 @@ internal sealed class SimulateOptions
             ("archive", () => Payments.Archived.ToOptions().Workload),
             ("transactions", () => Sheets.Simulation.ToOptions().Workload),
             ("workflows", () => Trips.Simulation.ToOptions().Workload),
+            ("topics", () => Channels.Simulation.ToOptions().Workload),
             ("catalog", () => CatalogWorkload.Create),
             ("everything", () => Accounts.Everything),
         ];

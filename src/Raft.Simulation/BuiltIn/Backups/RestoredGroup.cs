@@ -12,6 +12,8 @@ internal sealed class RestoredGroup : IDecidingLeader
 {
     private readonly RestoredService _service;
     private readonly Action<Effect> _deliver;
+    private readonly List<Effect> _undelivered = [];
+    private LaneSizes? _sizes;
     private long _index;
 
     public RestoredGroup(ActorStateMachine machine, RestoredService service, Action<Effect> deliver)
@@ -45,9 +47,21 @@ internal sealed class RestoredGroup : IDecidingLeader
 
     public TimeSpan MemoryOf(bool hasKey) => TimeSpan.FromHours(1);
 
-    /// <summary>No lane of a restored group comes near its limit.</summary>
     public void Measure(LaneSizes sizes)
     {
+        _sizes = sizes;
+        foreach (var effect in _undelivered) Count(effect);
+    }
+
+    /// <summary>Lets the awaited commands of an effect's sender wait for its delivery.</summary>
+    public async Task CountDuringAsync(Effect effect, Func<Task> deliver)
+    {
+        _undelivered.Add(effect);
+        Count(effect);
+        await deliver().ConfigureAwait(false);
+        _undelivered.Remove(effect);
+        _sizes!.Remove(effect);
+        _sizes.Bytes -= effect.Payload.Length;
     }
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes)
@@ -56,6 +70,12 @@ internal sealed class RestoredGroup : IDecidingLeader
         _service.Post(() => Machine.Decide(command));
         _service.Settle();
         return command.Task;
+    }
+
+    private void Count(Effect effect)
+    {
+        _sizes?.Add(effect);
+        _sizes?.Bytes += effect.Payload.Length;
     }
 
     private void Append(ReadOnlyMemory<byte> entry, Pending? command) => _service.Post(() =>

@@ -8,6 +8,7 @@ using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.Simulation.Clusters;
 
@@ -28,7 +29,10 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     private readonly PriorityQueue<Work, (TimeSpan At, long Number)> _work = new();
     private readonly ActorCatalog _catalog;
     private readonly ActorClient _client;
-    private Task _deliveries = Task.CompletedTask;
+    private readonly bool _hasLanes;
+
+    /// <summary>The newest delivery of each lane.</summary>
+    private readonly Dictionary<string, Task> _deliveries = [];
     private DateTimeOffset _began = DateTimeOffset.UnixEpoch;
     private long _posted;
     private bool _isRunning;
@@ -42,7 +46,7 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
         (_client, var machines) = ActorRuntime.NewDetachedService(
             catalog, groups, services.BuildServiceProvider(), runner: this, Payer.TimeLimit,
             group => new RestoredClient(Groups![group], this), retry);
-        _catalog = catalog;
+        (_catalog, _hasLanes) = (catalog, options is { HasLanes: true });
         Groups = [.. machines.Select((machine, number) => new RestoredGroup(machine, this, effect => Deliver(number, effect)))];
     }
 
@@ -153,7 +157,7 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
     private void Finish()
     {
         Settle(RunTime);
-        if (_deliveries.Exception?.InnerException is { } failure)
+        if (_deliveries.Values.FirstOrDefault(last => last.IsFaulted)?.Exception?.InnerException is { } failure)
             throw new InvalidOperationException($"A message failed after a restore: {failure.Message}", failure);
     }
 
@@ -164,10 +168,15 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
         return over.Task;
     }
 
-    /// <summary>Messages leave one after the other, so that none overtakes another of its lane.</summary>
+    /// <summary>The messages of a lane leave one after the other. Without lanes, all messages do.</summary>
     private void Deliver(int group, Effect effect)
     {
-        if (!Cluster.IsDrill()) _deliveries = DeliverAsync(_deliveries, group, effect);
+        if (Cluster.IsDrill()) return;
+        var lane = _hasLanes ? Lanes.InOutbox(effect)?.Name ?? "" : "";
+        var previous = _deliveries.GetValueOrDefault(lane, Task.CompletedTask);
+        _deliveries[lane] = _hasLanes
+            ? Groups[group].CountDuringAsync(effect, () => DeliverAsync(previous, group, effect))
+            : DeliverAsync(previous, group, effect);
     }
 
     private async Task DeliverAsync(Task previous, int group, Effect effect)
@@ -210,4 +219,8 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
 /// <param name="AddServices">Adds the services of its actors.</param>
 /// <param name="OnRestored">Sees the states of the backup, before anything runs.</param>
 /// <param name="IsDrill">Whether it is a drill, which delivers no effects.</param>
-internal sealed record RestoreOptions(Action<IServiceCollection> AddServices, Action<RestoredService> OnRestored, bool IsDrill);
+internal sealed record RestoreOptions(Action<IServiceCollection> AddServices, Action<RestoredService> OnRestored, bool IsDrill)
+{
+    /// <summary>Whether lanes deliver side by side, and an awaited command waits for the messages of its lane.</summary>
+    public bool HasLanes { get; init; }
+}

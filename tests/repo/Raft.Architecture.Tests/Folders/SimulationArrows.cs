@@ -31,12 +31,13 @@ internal static class SimulationArrows
         ("Shelving", ["Engine", "Workloads", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Transacting", ["Engine", "Workloads", "Clusters", "Handlers"]),
         ("Travelling", ["Engine", "Network", "Workloads", "Clusters", "Handlers", "Moving", "Backups"]),
+        ("Publishing", ["Engine", "Network", "Workloads", "Clusters", "Handlers", "Moving", "Backups"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
             "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing", "News",
-            "Shelving", "Archiving", "Transacting", "Travelling",
+            "Shelving", "Archiving", "Transacting", "Travelling", "Publishing",
         ]),
     ]) with
     {

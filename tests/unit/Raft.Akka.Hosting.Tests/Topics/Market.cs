@@ -23,6 +23,8 @@ public interface IDealer : IActor
 
     Task Follow(string topic, bool isOn = true);
 
+    Task FollowAndRefuse(string topic);
+
     Task FollowNews(string topic);
 
     Task FollowHalts(IActor topic);
@@ -54,6 +56,12 @@ public sealed class Dealer
     public Task Follow(string topic, bool isOn) => isOn
         ? Context.SubscribeAsync<Quoted>(Context.Get<ITopic<Quoted>>(topic))
         : Context.UnsubscribeAsync<Quoted>(Context.Get<ITopic<Quoted>>(topic));
+
+    public async Task FollowAndRefuse(string topic)
+    {
+        await Follow(topic, isOn: true);
+        throw new ActorRefusedException("No.");
+    }
 
     public Task FollowNews(string topic) => Context.SubscribeAsync<INews>(Context.Get<INewsTopic>(topic));
 

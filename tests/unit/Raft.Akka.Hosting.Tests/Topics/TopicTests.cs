@@ -177,6 +177,76 @@ public sealed class TopicTests
         });
 
     [Fact]
+    public void A_topic_is_not_deleted_while_it_has_a_backlog() => Host().Test(async test =>
+    {
+        var gold = test.Actors.Gold();
+        await test.Actors.CrowdAsync(Many);
+        await ClogAsync(gold);
+
+        var refusal = await Assert.ThrowsAsync<ActorRefusedException>(() => gold.DeleteAsync());
+
+        Assert.Contains("'gold' has events that it has not passed on yet", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public void A_full_backlog_refuses_events_until_it_has_shrunk() => Host().Test(async test =>
+    {
+        var (gold, dealers) = (test.Actors.Gold(), await test.Actors.CrowdAsync(5 * Many));
+
+        var refusal = await Record.ExceptionAsync(async () =>
+        {
+            for (var events = 0; events < 480; events += Clogging) await ClogAsync(gold);
+        });
+        await Task.WhenAll(dealers.Select(dealer => dealer.Quit()));
+        await test.SettleAsync();
+        await gold.PublishAsync(new Quoted(1));
+
+        Assert.Contains("has 64 MiB of events", Assert.IsType<ActorRefusedException>(refusal).Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void The_end_of_a_deleted_subscribers_row_spares_that_of_its_successor() =>
+        Host(new FailsOneEnd()).Test(async test =>
+        {
+            var ann = test.Actors.Get<IDealer>("ann");
+            await ann.Follow("gold");
+            await ann.Quit();
+
+            await ann.Follow("gold");
+            await test.AdvanceAsync(TimeSpan.FromMinutes(1));
+            await test.Actors.Gold().PublishAsync(new Quoted(1));
+            await test.SettleAsync();
+
+            Assert.Equal(Market.Prices(1), await ann.Seen());
+        });
+
+    [Fact]
+    public void The_first_event_of_a_topic_creates_a_subscriber_whose_command_is_not_committed() => Host().Test(async test =>
+    {
+        var ann = test.Actors.Get<IDealer>("ann");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => ann.FollowAndRefuse("gold"));
+        await test.Actors.Gold().PublishAsync(new Quoted(1));
+        await test.SettleAsync();
+
+        Assert.Equal(Market.Prices(1), await ann.Seen());
+    });
+
+    [Fact]
+    public void The_backlog_does_not_create_a_subscriber_that_has_left_and_was_deleted() => Host().Test(async test =>
+    {
+        var (gold, ann) = (test.Actors.Gold(), test.Actors.Get<IDealer>("ann"));
+        await test.Actors.CrowdAsync(Many);
+        await ClogAsync(gold);
+        await ann.Follow("gold");
+        await gold.PublishAsync(new Quoted(1));
+        await ann.Follow("gold", isOn: false);
+        await ann.Quit();
+        await test.SettleAsync();
+
+        Assert.DoesNotContain("ann", await test.Actors.ListAsync<IDealer>().ToListAsync());
+    });
+
+    [Fact]
     public void An_event_that_no_topic_could_take_fails_its_publisher() => Host().Test(async test =>
     {
         var gold = test.Actors.Gold();
@@ -262,6 +332,16 @@ public sealed class TopicTests
     public sealed class Chatty : Topic<string>, IChatty
     {
         public async Task Shout() => Context.Publish("past the subscribers");
+    }
+
+    private sealed class FailsOneEnd : IActorFilter
+    {
+        private int _ends;
+
+        public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
+            $"{message.Body}".Contains("IsOn = False", StringComparison.Ordinal) && ++_ends == 1
+                ? throw new InvalidOperationException("Not now.")
+                : proceed();
     }
 
     private sealed class FailsFor(string dealer) : IActorFilter
