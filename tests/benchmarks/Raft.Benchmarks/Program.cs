@@ -12,6 +12,7 @@ using Raft.Benchmarks.Placement;
 using Raft.Benchmarks.Planning;
 using Raft.Benchmarks.Rows;
 using Raft.Benchmarks.State;
+using Raft.Benchmarks.Topics;
 using Raft.Benchmarks.Workflows;
 using Raft.Benchmarks.Writes;
 
@@ -40,6 +41,9 @@ command.Add(WorkflowCommands.FanOut());
 command.Add(WorkflowCommands.Failover());
 command.Add(SleepersCommand.Create());
 command.Add(WorkflowNode.Create());
+command.Add(TopicCluster.Create());
+command.Add(TopicScaleCommand.Create());
+command.Add(TopicNode.Create());
 command.Add(GroupsCommand.Create());
 command.Add(GroupsNode.Create());
 command.Add(PlacementCommand.Create());
