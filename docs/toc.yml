@@ -39,6 +39,8 @@
           href: actors/transactions.md
         - name: Workflows
           href: actors/workflows.md
+        - name: Stateless workers
+          href: actors/workers.md
         - name: Reminders and timers
           href: actors/reminders.md
         - name: Failed messages

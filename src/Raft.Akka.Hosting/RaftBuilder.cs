@@ -28,7 +28,9 @@ public sealed class RaftBuilder
     internal RaftBuilder(IServiceCollection services, ServiceSettings settings, string application)
     {
         (_services, _isClient) = (services, settings.IsClient);
-        if (!settings.IsClient && Find(application) is { } assembly) _actors.AddFrom(assembly);
+        if (Find(application) is not { } assembly) return;
+        if (settings.IsClient) _actors.Workers = _actors.Workers.WithThoseIn(assembly);
+        else _actors.AddFrom(assembly);
     }
 
     /// <summary>The group that is a key-value store; null if there is none.</summary>
@@ -38,7 +40,7 @@ public sealed class RaftBuilder
     /// Sets the options of the actors, which are added already; or adds those that are generic. The section <c>Raft:Actors</c>
     /// overrides what this sets.
     /// </summary>
-    /// <param name="configure">Sets the options. In a client, only the codec counts.</param>
+    /// <param name="configure">Sets the options. In a client, only the codec and what concerns workers count.</param>
     public RaftBuilder AddActors(Action<ReplicatedActorsOptions> configure)
     {
         configure(_actors);
@@ -125,7 +127,11 @@ public sealed class RaftBuilder
         settings.ApplyTo(_actors);
         if (_isClient)
             akka.WithReplicatedActorsClient(settings.ActorsName, client =>
-                (client.Contacts, client.Address, client.Codec) = (settings.Contacts, settings.Address, _actors.Codec));
+            {
+                (client.Contacts, client.Address, client.Codec) = (settings.Contacts, settings.Address, _actors.Codec);
+                (client.Workers, client.HandlerTimeout) = (_actors.Workers, _actors.HandlerTimeout);
+                client.NamesInTelemetry = _actors.NamesInTelemetry;
+            });
         else if (_actors.HasActors) akka.WithReplicatedActors(settings.ActorsName, _actors);
         foreach (var add in _parts) add(akka);
     }

@@ -10,6 +10,9 @@ internal static partial class ActorLog
     [LoggerMessage(1, LogLevel.Error, "A handler of {Actor} failed; its state is unchanged.")]
     public static partial void HandlerFailed(ILogger log, Exception exception, string actor);
 
+    [LoggerMessage(167, LogLevel.Error, "The stateless worker {Worker} failed.")]
+    public static partial void WorkerFailed(ILogger log, Exception exception, string worker);
+
     [LoggerMessage(
         2,
         LogLevel.Warning,

@@ -47,7 +47,8 @@ public sealed class ActorGenerator : IIncrementalGenerator
                 : (type.Name, ProxySource.Of(type));
         return type.IsAbstract || !type.IsVisible() ? default
             : type.IsActorClass() ? (null, ClassOf(type, found.SemanticModel.Compilation, cancellationToken))
-            : type.IsWorkflowClass() ? (null, $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(type)}))]\n")
+            : type.IsWorkflowClass() || type.IsWorkerClass()
+                ? (null, $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(type)}))]\n")
             : default;
     }
 
@@ -62,8 +63,12 @@ public sealed class ActorGenerator : IIncrementalGenerator
             .Select(overloads => $", \"{overloads.Key}\"");
         return $"[assembly: {Attributes}.ActorClass(typeof({ProxySource.OpenNameOf(actor)}){string.Concat(synchronous)})]\n"
             + Marks("ActorSetter", actor, method => Setters.IsSetter(method, compilation))
-            + Marks("ActorRelay", actor, method => Waiting.WaitsOnlyForActors(method, compilation, cancellationToken)
-                && !Waiting.NeverWaits(method, compilation, cancellationToken))
+            + Marks(
+                "ActorRelay",
+                actor,
+                method => Waiting.WaitsOnlyForActors(method, compilation, cancellationToken)
+                    && !Waiting.NeverWaits(method, compilation, cancellationToken),
+                method => Waiting.InterfacesCalledBy(method!, compilation, cancellationToken))
             + MistakesOf(actor, compilation)
             + ActorOutline.AttributeOf(actor);
     }
@@ -78,10 +83,13 @@ public sealed class ActorGenerator : IIncrementalGenerator
         return calls.Concat(handlers).GroupBy(one => one.Name, one => one.Method);
     }
 
-    private static string Marks(string attribute, INamedTypeSymbol actor, Func<IMethodSymbol?, bool> holds) => string.Concat(
+    private static string Marks(
+        string attribute, INamedTypeSymbol actor, Func<IMethodSymbol?, bool> holds,
+        Func<IMethodSymbol?, IEnumerable<string>>? details = null) => string.Concat(
         from handler in HandlersOf(actor)
         where handler.All(holds)
-        select $"[assembly: {Attributes}.{attribute}(typeof({ProxySource.OpenNameOf(actor)}), \"{handler.Key}\")]\n");
+        let texts = string.Join("\", \"", handler.SelectMany(one => details?.Invoke(one) ?? []).Distinct().Prepend(handler.Key))
+        select $"[assembly: {Attributes}.{attribute}(typeof({ProxySource.OpenNameOf(actor)}), \"{texts}\")]\n");
 
     private static string MistakesOf(INamedTypeSymbol actor, Compilation compilation) => string.Concat(
         from handler in HandlersOf(actor)

@@ -62,6 +62,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         var found = type.IsActorInterface() ? InterfaceCheck.Of(type) : Misplaced(type);
         foreach (var one in type.IsActorClass() ? found.Concat(InterfaceCheck.Clashes(type)) : found)
             context.ReportDiagnostic(one);
+        foreach (var one in StatelessCheck.Of(type)) context.ReportDiagnostic(one);
     }
 
     /// <summary>Callers know only the interface. Repeating its attribute on the class does no harm.</summary>

@@ -25,6 +25,9 @@ internal static class ActorSymbols
     public static bool IsWorkflowClass(this INamedTypeSymbol type) =>
         type.BaseType.AndBases().Any(one => one.IsNamed(Workflows, "Workflow"));
 
+    public static bool IsWorkerClass(this INamedTypeSymbol type) =>
+        type.BaseType.AndBases().Any(one => one.IsNamed("Raft.ReplicatedActors", "StatelessWorker"));
+
     /// <summary>Whether it is a member that every workflow inherits.</summary>
     public static bool IsOfWorkflow(this ISymbol? member) => member?.ContainingType.IsNamed(Workflows, "Workflow") == true;
 
@@ -48,7 +51,8 @@ internal static class ActorSymbols
             || IsStored(operation.Parent, within));
 
     public static bool AwaitsCommand(IInvocationOperation call) => call.TargetMethod is var target
-        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored();
+        && target.ContainingType.IsActorInterface() && !target.IsReadOnly() && !target.IsOneWay() && !call.IsStored()
+        && !StatelessCheck.CallsWorker(call);
 
     public static bool IsToken(this IParameterSymbol parameter) =>
         parameter.Type.IsNamed("System.Threading", "CancellationToken");

@@ -76,7 +76,7 @@ internal sealed class CreationCheck(CallGraph graph, INamedTypeSymbol actor, Lis
     private static bool Creates(IOperation step) => step.IsChanged() || CallGraph.UsedBy(step) switch
     {
         IMethodSymbol method => Setters.IsOfContext(method) && method.Name != "Get" || method.TellsWorkflow()
-            || (method.ContainingType.IsActorInterface() && !method.IsReadOnly()),
+            || (method.ContainingType.IsActorInterface() && !method.IsReadOnly() && !StatelessCheck.CallsWorker(step)),
         { } member when member.IsOfActor("State") => step.IsAssigned() || step.Parent is IConversionOperation
             || (step.User() is IInvocationOperation call && !call.TargetMethod.IsInSource()),
         _ => false,

@@ -15,6 +15,15 @@ internal static class Waiting
     public static bool WaitsOnlyForActors(IMethodSymbol? method, Compilation compilation, CancellationToken cancellationToken) =>
         WaitsOnlyFor(IsActorCall, method, compilation, cancellationToken);
 
+    /// <summary>Returns the names of the actors' interfaces whose methods it calls.</summary>
+    public static IEnumerable<string> InterfacesCalledBy(
+        IMethodSymbol method, Compilation compilation, CancellationToken cancellationToken) =>
+        from declaration in (method.PartialImplementationPart ?? method).DeclaringSyntaxReferences
+        from call in declaration.GetSyntax(cancellationToken).DescendantNodes(IsOwn).OfType<InvocationExpressionSyntax>()
+        let called = ActorMethodOf(call, compilation)
+        where called is not null
+        select called.ContainingType.Name;
+
     private static bool WaitsOnlyFor(
         Func<ExpressionSyntax, Compilation, bool> isAllowed, IMethodSymbol? method, Compilation compilation,
         CancellationToken cancellationToken)
@@ -34,9 +43,14 @@ internal static class Waiting
     }
 
     private static bool IsActorCall(ExpressionSyntax task, Compilation compilation) =>
+        ActorMethodOf(task, compilation) is not null;
+
+    private static IMethodSymbol? ActorMethodOf(ExpressionSyntax task, Compilation compilation) =>
         task is InvocationExpressionSyntax && compilation.ContainsSyntaxTree(task.SyntaxTree)
         && compilation.GetSemanticModel(task.SyntaxTree).GetSymbolInfo(task).Symbol is IMethodSymbol { IsAbstract: true } called
-        && called.ContainingType.IsActorInterface();
+        && called.ContainingType.IsActorInterface()
+            ? called
+            : null;
 
     private static bool IsOwn(SyntaxNode node) => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax);
 

@@ -22,6 +22,12 @@ internal static class WaitCheck
                     WorkflowRules.Misplaced,
                     operation.Where(),
                     $"{name} can wait only for its own child; await RunAsync, or let the other workflow send a signal");
+            else if (StatelessCheck.CallsWorker(operation))
+                report(
+                    WorkflowRules.Misplaced,
+                    operation.Where(),
+                    $"{name} calls a stateless worker, whose result its history would lack; do that in a Step, through an "
+                    + "injected IActorClient");
         }
     }
 

@@ -3,6 +3,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients.Searching;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -41,6 +42,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public Router Router => router;
 
     public CallMeter Meter => meter;
+
+    public StatelessWorkers? Workers { get; init; }
 
     /// <summary>Whether the process has just started, so that a call goes on waiting for the other nodes.</summary>
     public Func<bool> IsStarting { get; init; } = static () => false;
@@ -86,6 +89,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
+        using var wait = RunningWorker.BeginWait();
         Handler?.OnCallThrough(this, isMessage: false);
         if (OfHandler?.JoinsReading(kind, name) == true)
         {
@@ -267,6 +271,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
+        if (catalog.FindWorker(Callee<TActor>.Type) is { } worker)
+            return await Workers!.CallAsync<T>(worker, name, message, key, new(this), cancellationToken).ConfigureAwait(InHandler);
+        using var wait = RunningWorker.BeginWait();
         try
         {
             var result = await CallAsync<TActor>(name, message, key, consistency, cancellationToken).ConfigureAwait(InHandler);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
@@ -23,6 +24,9 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
     private readonly ConcurrentDictionary<string, ActorLocation> _kinds = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Kind, string Name), int> _placed = new();
     private int _added;
+
+    /// <summary>Whether this process has a stateless worker with an interface, which then is nowhere else.</summary>
+    public Predicate<StoredName> IsWorker { get; init; } = static _ => false;
 
     /// <summary>Returns what all actors of a kind have in common.</summary>
     /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
@@ -48,6 +52,7 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
 
     private async Task<ActorLocation> LocateAsync(StoredName kind, string name, CancellationToken cancellationToken)
     {
+        if (IsWorker(kind)) throw WorkerKind.NotAnActor(kind.Local);
         var actor = new LocateActor { Kind = kind.Short, FullKind = kind.Qualified, Name = name };
         var query = new ActorQuery { Locate = actor }.ToByteArray();
         var began = clock();
@@ -55,8 +60,9 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
         {
             var location = ActorLocation.Parser.ParseFrom((await AskAsync(query, cancellationToken).ConfigureAwait(false)).Span);
             if (!location.IsKnown)
-                throw new ActorDefinitionException(
-                    $"The nodes of {service} have no actors of the kind {kind.Local}: add it there.");
+                throw new ActorDefinitionException(location.Refused.Length > 0
+                    ? location.Refused
+                    : $"The nodes of {service} have no actors of the kind {kind.Local}: add it there.");
             if (location.Kind.Length == 0) location.Kind = kind.Short;
             if (location.Groups > 0) return location;
             await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);

@@ -10,14 +10,22 @@ namespace Raft.ReplicatedActors.Clients;
 internal static class CallLabels
 {
     public const string KindTag = "raft.actor.kind";
+    public const string CallSpan = "raft.actor.call";
+    public const string HandleSpan = "raft.actor.handle";
 
     /// <summary>Gives a span its tags, and the name that exporters show. Its operation name stays, for samplers.</summary>
     public static Activity Describe(this Activity span, string verb, ActorCatalog catalog, Call call)
     {
         var method = catalog.Find(call.Kind)?.Find(call.Type, call.FullType)?.MethodName ?? call.Type;
-        span.DisplayName = $"{verb} {call.Kind}.{method}";
-        span.SetTag(KindTag, call.Kind).SetTag("raft.actor.message", call.Type);
-        return catalog.NamesInTelemetry ? span.SetTag("raft.actor.name", call.Name) : span;
+        return span.Describe(verb, call.Kind, method, call.Type, catalog.NamesInTelemetry ? call.Name : null);
+    }
+
+    /// <summary>The same for any callee, whose name is null if it is not shown.</summary>
+    public static Activity Describe(this Activity span, string verb, string kind, string method, string message, string? name)
+    {
+        span.DisplayName = $"{verb} {kind}.{method}";
+        span.SetTag(KindTag, kind).SetTag("raft.actor.message", message);
+        return name is null ? span : span.SetTag("raft.actor.name", name);
     }
 }
 

@@ -31,7 +31,8 @@ internal sealed class CallMeter : IDisposable
     }
 
     /// <summary>Shows the calls as metrics from now on.</summary>
-    public void Publish(ProcessMetrics process) => _metrics = new CallMetrics(process, _kinds.Keys, _node);
+    public void Publish(ProcessMetrics process) => _metrics = new CallMetrics(
+        process, _kinds.Keys.Select(kind => kind.Name).Concat(_catalog.Workers.All.Select(kind => kind.Name)), _node);
 
     /// <summary>Returns all calls as a message to other processes.</summary>
     public ProcessCalls Report()
@@ -49,12 +50,34 @@ internal sealed class CallMeter : IDisposable
     /// <param name="isCommand">Whether it is a command; otherwise it is a query.</param>
     public StartedCall Begin(ActorKind kind, Call call, int group, bool isCommand)
     {
-        var span = Spans.Request("raft.actor.call");
+        var span = Spans.Request(CallLabels.CallSpan);
         span?.SetTag(RaftTelemetry.GroupTag, _groups.NameOf(group))
             .SetTag(RaftTelemetry.NodeTag, _node)
             .Describe("call", _catalog, call);
-        return new StartedCall(kind, group, isCommand, _clock(), span);
+        return new StartedCall(kind, kind.Name, group, isCommand, _clock(), span);
     }
+
+    /// <summary>A call of a stateless worker begins. It has no group, and is not among the kinds that operators list.</summary>
+    public StartedCall Begin(WorkerKind kind, WorkerMethod method, string name)
+    {
+        var span = Spans.Request(CallLabels.CallSpan)?.SetTag(RaftTelemetry.NodeTag, _node)
+            .Describe("call", kind.Name, method.Declared.Name, method.MessageName, Shown(name));
+        return new StartedCall(Kind: null, kind.Name, Group: 0, method.IsCommand, _clock(), span);
+    }
+
+    /// <summary>The worker begins. Its span is the current one until the calling asynchronous method ends.</summary>
+    /// <returns>That span; null if the call has none.</returns>
+    public Activity? BeginHandling(WorkerKind kind, WorkerMethod method, string name, Activity? call) =>
+        call is not null && Spans.Start(CallLabels.HandleSpan, ActivityKind.Server, call.Context) is { } span
+            ? Activity.Current = span.Describe("handle", kind.Name, method.Declared.Name, method.MessageName, Shown(name))
+            : null;
+
+    public CallLogScope LogScopeOf(WorkerKind kind, WorkerMethod method, string name) =>
+        new(kind.Name, method.Declared.Name, Shown(name));
+
+    /// <summary>The text of a failure may name actors.</summary>
+    public void EndSpan(Activity? span, Exception? failure) =>
+        Spans.End(span, _catalog.NamesInTelemetry ? failure?.Message : failure?.GetType().Name);
 
     /// <summary>The call has ended.</summary>
     /// <param name="call">The call.</param>
@@ -63,9 +86,8 @@ internal sealed class CallMeter : IDisposable
     {
         var duration = _clock() - call.Began;
         var outcome = OutcomeOf(failure);
-        var calls = _kinds[call.Kind];
-        (call.IsCommand ? calls.Commands : calls.Queries).Add(outcome, duration);
-        Spans.End(call.Span, _catalog.NamesInTelemetry ? failure?.Message : failure?.GetType().Name);
+        if (call.Kind is { } kind) (call.IsCommand ? _kinds[kind].Commands : _kinds[kind].Queries).Add(outcome, duration);
+        EndSpan(call.Span, failure);
         _metrics?.Record(call, _groups, outcome, duration);
     }
 
@@ -79,12 +101,16 @@ internal sealed class CallMeter : IDisposable
         ActorFailedException or ActorDefinitionException or JsonException => CallOutcome.Failed,
         _ => CallOutcome.Unanswered,
     };
+
+    private string? Shown(string name) => _catalog.NamesInTelemetry ? name : null;
 }
 
 /// <summary>A call that has begun.</summary>
-/// <param name="Kind">The kind of the actor.</param>
+/// <param name="Kind">The kind of the actor; null for a stateless worker.</param>
+/// <param name="Name">The name of that kind, or of the worker's class.</param>
 /// <param name="Group">The number of the actor's group.</param>
 /// <param name="IsCommand">Whether it is a command.</param>
 /// <param name="Began">When it began.</param>
 /// <param name="Span">Its span; null if nothing listens.</param>
-internal readonly record struct StartedCall(ActorKind Kind, int Group, bool IsCommand, TimeSpan Began, Activity? Span);
+internal readonly record struct StartedCall(
+    ActorKind? Kind, string Name, int Group, bool IsCommand, TimeSpan Began, Activity? Span);

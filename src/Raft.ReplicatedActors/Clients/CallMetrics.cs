@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Raft.Actors.Telemetry;
-using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -9,16 +8,16 @@ internal sealed class CallMetrics : IDisposable
 {
     private readonly MetricSource _source;
     private readonly SharedHistogram<double> _duration;
-    private readonly Dictionary<ActorKind, StrongBox<long>> _failures;
+    private readonly Dictionary<string, StrongBox<long>> _failures;
     private readonly string _node;
 
     /// <param name="process">The metrics of the process.</param>
-    /// <param name="kinds">The kinds that it can call.</param>
+    /// <param name="kinds">The names of the kinds and stateless workers that it can call.</param>
     /// <param name="node">The name of its node.</param>
-    public CallMetrics(ProcessMetrics process, IEnumerable<ActorKind> kinds, string node)
+    public CallMetrics(ProcessMetrics process, IEnumerable<string> kinds, string node)
     {
         (_source, _node) = (new MetricSource(process), node);
-        _failures = kinds.ToDictionary(kind => kind, _ => new StrongBox<long>());
+        _failures = kinds.Distinct().ToDictionary(kind => kind, _ => new StrongBox<long>());
         _duration = process.Histogram(
             "raft.actor.call.duration",
             "s",
@@ -35,18 +34,18 @@ internal sealed class CallMetrics : IDisposable
 
     public void Record(StartedCall call, IReadOnlyList<string> groups, CallOutcome outcome, TimeSpan duration)
     {
-        if (outcome == CallOutcome.Failed) Interlocked.Increment(ref _failures[call.Kind].Value);
+        if (outcome == CallOutcome.Failed) Interlocked.Increment(ref _failures[call.Name].Value);
         if (!_duration.Enabled) return;
         _duration.Record(
             duration.TotalSeconds,
-            Of(groups.NameOf(call.Group), call.Kind)
+            Of(call.Kind is null ? null : groups.NameOf(call.Group), call.Name)
                 .With("raft.actor.request", call.IsCommand ? "command" : "query")
                 .With("raft.outcome", NameOf(outcome)));
     }
 
     public void Dispose() => _source.Dispose();
 
-    private Series Of(string? group, ActorKind kind) => new Series(group, _node).With(CallLabels.KindTag, kind.Name);
+    private Series Of(string? group, string kind) => new Series(group, _node).With(CallLabels.KindTag, kind);
 
     private static string NameOf(CallOutcome outcome) => outcome switch
     {

@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
@@ -35,6 +36,9 @@ internal interface IActorCalls
 internal interface ICallSender : IStateSource
 {
     CallMeter Meter { get; }
+
+    /// <summary>Null only where the catalog has no stateless workers.</summary>
+    StatelessWorkers? Workers => null;
 
     /// <summary>Does what <see cref="IActorCalls.CallAsync"/> does, but returns a result with its whole answer.</summary>
     Task<Outcome> SendAsync(

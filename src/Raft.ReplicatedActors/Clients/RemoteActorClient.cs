@@ -8,6 +8,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients.Searching;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -35,6 +36,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
     private readonly SlotRetryOptions _retry;
     private readonly SlotRoutes _routes = new();
     private readonly ProcessMetrics _metrics = new();
+    private readonly Lazy<StatelessWorkers> _workers;
 
     /// <param name="service">The name of the replicated actors.</param>
     /// <param name="connect">Creates the client of the Raft group with a name.</param>
@@ -43,22 +45,30 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
     public RemoteActorClient(string service, Func<string, IRaftClient> connect, ClientSettings settings, Func<TimeSpan> clock)
     {
         (_service, _connect, _clock, _maxCommandBytes) = (service, connect, clock, settings.MaxCommandBytes);
-        _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
+        _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock)
+        {
+            IsWorker = kind => Catalog!.Workers.HasInterface(kind.Local),
+        };
+        _workers = new(OpenWorkers);
         _watches = ActorWatches.For(settings, clock, Pause.ForAsync);
         _retry = new SlotRetryOptions(settings.RequestTimeout, clock, Pause.ForAsync);
     }
 
-    public required IRaftCodec Codec { get; init; }
-
     public required ActorFilters Filters { get; init; }
 
-    /// <summary>It has no kinds, and serves to write and read values.</summary>
-    public ActorCatalog Catalog => field ??= new ActorCatalog([], Codec, groups: 0, version: 0);
+    /// <summary>It has the stateless workers but no kinds, and serves to write and read values.</summary>
+    public required ActorCatalog Catalog { get; init; }
+
+    /// <summary>Returns what those workers need of the process, given the meter of their calls.</summary>
+    public required Func<CallMeter, WorkerHost> WorkerHost { get; init; }
+
+    private IRaftCodec Codec => Catalog.LegacyCodec;
 
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
+        if (RunWorker<TActor, TResult>(name, command, key, cancellationToken) is { } run) return await run.ConfigureAwait(false);
         var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
         return await client.AskAsync<TActor, TResult>(name, command, key, cancellationToken).ConfigureAwait(false);
     }
@@ -66,14 +76,18 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
     public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
-        await client.TellAsync<TActor>(name, command, key, cancellationToken).ConfigureAwait(false);
+        var told = RunWorker<TActor, NoResult>(name, command, key, cancellationToken)
+            ?? (await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false))
+            .TellAsync<TActor>(name, command, key, cancellationToken);
+        await told.ConfigureAwait(false);
     }
 
     public async Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
+        if (RunWorker<TActor, TAnswer>(name, query, key: null, cancellationToken) is { } run)
+            return await run.ConfigureAwait(false);
         var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
         return await client.QueryAsync<TActor, TAnswer>(name, query, consistency, cancellationToken).ConfigureAwait(false);
     }
@@ -125,9 +139,26 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
         "A client does not know the version of the nodes' program. Call RaiseVersionAsync in the process of a node.");
 
     /// <summary>The clients of the groups stop with their ActorSystem.</summary>
-    public void Dispose() => _metrics.Dispose();
+    public void Dispose()
+    {
+        if (_workers.IsValueCreated) _workers.Value.Dispose();
+        _metrics.Dispose();
+    }
 
     private static EventCursor CursorOf<TActor>(string name, EventPosition? after) => new(Kind<TActor>.Name.Local, name, after);
+
+    /// <returns>Null unless the callee is a stateless worker whose class this process has.</returns>
+    private Task<T>? RunWorker<TActor, T>(string name, object message, IdempotencyKey? key, CancellationToken stop) =>
+        Catalog.FindWorker(Callee<TActor>.Type) is { } worker
+            ? _workers.Value.CallAsync<T>(worker, name, message, key, new(this), stop)
+            : null;
+
+    private StatelessWorkers OpenWorkers()
+    {
+        var meter = new CallMeter(Catalog, groups: [], node: "", _clock);
+        meter.Publish(_metrics);
+        return new StatelessWorkers(Catalog.Workers, WorkerHost(meter));
+    }
 
     private AskGroup Asking(int group) => async (query, cancellationToken) =>
         (await Group(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;

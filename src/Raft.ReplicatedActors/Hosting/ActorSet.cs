@@ -70,5 +70,6 @@ internal sealed class ActorSet(NamedActors actors, ReplicatedActorsOptions optio
     {
         foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
         foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.IsWorkflow)) WorkflowClass.Of(kind.Actor).Try(services);
+        foreach (var kind in actors.Catalog.Workers.All) _ = kind.Create(services).EndAsync(static (_, _) => { });
     }
 }

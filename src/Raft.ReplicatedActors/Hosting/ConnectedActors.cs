@@ -7,8 +7,8 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -55,8 +55,19 @@ internal sealed class ConnectedActors : IExtension
         RemoteActorClient? client = null;
         client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
         {
-            Codec = service.Codec,
+            Catalog = service.Catalog,
             Filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>, () => client!),
+            WorkerHost = meter => new WorkerHost
+            {
+                Services = ServiceRuntime.ServicesOf(system),
+                Actors = () => client!,
+                Codec = service.Catalog.Codec,
+                Filters = client!.Filters,
+                Meter = meter,
+                TimeLimit = service.HandlerTimeout,
+                Debugging = Debugging.Of(system),
+                Pause = Pause.ForAsync,
+            },
         };
         system.RegisterOnTermination(client.Dispose);
         return client;
@@ -72,5 +83,6 @@ internal sealed class ConnectedActorsSetup : Setup
 
 /// <summary>A service whose actors this process uses.</summary>
 /// <param name="Contacts">Its nodes.</param>
-/// <param name="Codec">Its codec.</param>
-internal sealed record ConnectedService(IReadOnlyList<RaftMember> Contacts, IRaftCodec Codec);
+/// <param name="Catalog">Its codec, and the stateless workers that this process has.</param>
+/// <param name="HandlerTimeout">The time limit of those workers.</param>
+internal sealed record ConnectedService(IReadOnlyList<RaftMember> Contacts, ActorCatalog Catalog, TimeSpan HandlerTimeout);

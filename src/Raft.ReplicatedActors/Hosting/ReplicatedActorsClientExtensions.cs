@@ -43,7 +43,7 @@ public static class ReplicatedActorsClientExtensions
             : HostAndPort.Read(options.Address) ?? throw Refusal($"The address '{options.Address}' is not HOST:PORT.");
         if (builder.Setups.OfType<ConnectedActorsSetup>().FirstOrDefault() is not { } setup)
             builder.AddSetup(setup = new ConnectedActorsSetup());
-        if (!setup.Services.TryAdd(name, new ConnectedService(contacts, options.Codec)))
+        if (!setup.Services.TryAdd(name, new ConnectedService(contacts, options.ToCatalog(), options.HandlerTimeout)))
             throw Refusal($"The name {name} is used twice.");
         var wasNode = builder.IsNode();
         return builder

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -20,4 +22,21 @@ public sealed class ReplicatedActorsClientOptions
 
     /// <summary>The same codec as the nodes' <see cref="ReplicatedActorsOptions.Codec"/>. Default: JSON.</summary>
     public IRaftCodec Codec { get; set; } = new JsonRaftCodec(JsonSerializerOptions.Default);
+
+    internal WorkerKinds Workers { get; set; } = WorkerKinds.None;
+
+    internal TimeSpan HandlerTimeout { get; set; } = ActorHost.DefaultHandlerTimeout;
+
+    internal bool NamesInTelemetry { get; set; }
+
+    /// <inheritdoc cref="ReplicatedActorsOptions.AddWorker"/>
+    public ReplicatedActorsClientOptions AddWorker<TWorker>()
+        where TWorker : StatelessWorker
+    {
+        Workers = Workers.With(typeof(TWorker));
+        return this;
+    }
+
+    internal ActorCatalog ToCatalog() =>
+        new([], Codec, groups: 0, version: 0) { Workers = Workers, NamesInTelemetry = NamesInTelemetry };
 }

@@ -173,15 +173,27 @@ public sealed class ReplicatedActorsOptions
         return this;
     }
 
+    /// <summary>Adds a class of stateless workers. The parameters of its constructor are services.</summary>
+    /// <typeparam name="TWorker">The class.</typeparam>
+    /// <exception cref="ActorDefinitionException">The class can't be used; the message says why.</exception>
+    public ReplicatedActorsOptions AddWorker<TWorker>()
+        where TWorker : StatelessWorker
+    {
+        Workers = Workers.With(typeof(TWorker));
+        return this;
+    }
+
     /// <summary>
-    /// Adds the public and internal classes of actors and workflows in an assembly and in those that it references, unless
-    /// they are generic or were added before. A later <c>Add</c> replaces one of them.
+    /// Adds the public and internal classes of actors, workers and workflows in an assembly and in those that it references,
+    /// unless they are generic or were added before. A later <c>Add</c> replaces one of them.
     /// </summary>
     /// <param name="assembly">An assembly that was compiled with the package's source generator.</param>
     /// <exception cref="ActorDefinitionException">A class can't be used; the message says why.</exception>
     public ReplicatedActorsOptions AddFrom(Assembly assembly)
     {
-        foreach (var actor in DeclaredActors.In(assembly).Where(actor => !_kinds.Exists(kind => kind.Actor == actor)))
+        Workers = Workers.WithThoseIn(assembly);
+        var actors = DeclaredActors.In(assembly).Where(type => !type.IsAssignableTo(typeof(StatelessWorker)));
+        foreach (var actor in actors.Where(actor => !_kinds.Exists(kind => kind.Actor == actor)))
         {
             var kind = ActorKind.Of(actor);
             KindNames.Add(_kinds, kind);
@@ -324,7 +336,9 @@ public sealed class ReplicatedActorsOptions
     /// <inheritdoc cref="ActorCatalog.HotReload"/>
     internal HotReload? HotReload { get; set; } = HotReload.OfProcess;
 
-    internal bool HasActors => _kinds.Count > 0;
+    internal WorkerKinds Workers { get; set; } = WorkerKinds.None;
+
+    internal bool HasActors => _kinds.Count > 0 || Workers.All.Count > 0;
 
     internal IReadOnlyList<NamedProjection> Projections => _projections;
 
@@ -343,6 +357,8 @@ public sealed class ReplicatedActorsOptions
         if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers(assemblies));
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect))
             .Concat(_kinds.Where(kind => kind.IsWorkflow).SelectMany(kind => WorkflowClass.Of(kind.Actor).StoredTypes));
+        types = types.Concat(Workers.All.SelectMany(kind => kind.Types));
+        Workers.MarkCallers(_kinds);
         if (Codec is not JsonRaftCodec && _kinds.Find(kind => kind.IsWorkflow) is { } workflow)
             throw new ActorDefinitionException($"{workflow.Name} is a workflow, whose history needs the JSON codec.");
         foreach (var type in _kinds.Select(kind => kind.Actor).Concat(types)) HotReload?.Watch(type);
@@ -373,7 +389,7 @@ public sealed class ReplicatedActorsOptions
     }
 
     private ActorCatalog NewCatalog(bool learnsGroups) =>
-        _kinds.Count == 0 ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")
+        !HasActors ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")
         : Groups is < 1 or > 256 ? throw new ActorDefinitionException($"Groups is {Groups}; use 1 to 256.")
         : MaxGroups is < 1 or > ActorSlots.MaxGroups
             ? throw new ActorDefinitionException($"MaxGroups is {MaxGroups}; use 1 to {ActorSlots.MaxGroups}.")
@@ -401,5 +417,6 @@ public sealed class ReplicatedActorsOptions
             NamesInTelemetry = NamesInTelemetry,
             Migrations = [.. _migrations],
             HotReload = HotReload,
+            Workers = Workers,
         };
 }

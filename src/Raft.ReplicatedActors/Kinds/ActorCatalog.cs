@@ -33,6 +33,8 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <summary>Whether references to actors may be in use, which must find the handler that calls them.</summary>
     public bool HasInterfaces => _byInterface.Count > 0;
 
+    public WorkerKinds Workers { get; init; } = WorkerKinds.None;
+
     public IRaftCodec Codec => _codec;
 
     /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of release 0.2 do.</summary>
@@ -91,19 +93,25 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <exception cref="ActorDefinitionException">The program did not add the actor, or added several.</exception>
     public ActorKind KindOf(Type actor) => _byType.GetValueOrDefault(actor) ?? _byInterface.GetValueOrDefault(actor) switch
     {
-        [var only] => only,
-        { } several => throw new ActorDefinitionException(
-            $"{string.Join(" and ", several.Select(kind => kind.Actor.Name))} implement {actor.Name}: get the actor by an "
-            + "interface that only its class implements."),
-        null when actor.IsInterface => throw new ActorDefinitionException(
-            $"No actor implements {actor.Name}: derive its class from ReplicatedActor<TState>, and reference its project or add "
-            + "it with Add<…>()."),
-        null =>
+        [var only] when Workers.Of(actor) is null => only,
+        null when Workers.Of(actor) is [var worker] => throw WorkerKind.NotAnActor(worker.Name),
+        var several when several is not null || Workers.Of(actor) is not null => throw Ambiguous(actor),
+        _ when actor.IsInterface => throw new ActorDefinitionException(
+            $"No actor implements {actor.Name}: derive its class from ReplicatedActor<TState> or StatelessWorker, and reference "
+            + "its project or add it with Add<…>() or AddWorker<…>()."),
+        _ =>
             throw new ActorDefinitionException($"{actor.Name} is not known: call Add<{actor.Name}>() in WithReplicatedActors."),
     };
 
+    /// <summary>Returns the stateless worker that alone implements an interface; null if there is none.</summary>
+    /// <exception cref="ActorDefinitionException">Another class implements it too.</exception>
+    public WorkerKind? FindWorker(Type type) => Workers.Of(type) is not { } workers ? null
+        : workers is [var only] && !_byInterface.ContainsKey(type) ? only
+        : throw Ambiguous(type);
+
     /// <summary>The interfaces that only one kind implements.</summary>
-    public IEnumerable<Type> Interfaces => _byInterface.Where(one => one.Value.Length == 1).Select(one => one.Key);
+    public IEnumerable<Type> Interfaces =>
+        _byInterface.Where(one => one.Value.Length == 1 && Workers.Of(one.Key) is null).Select(one => one.Key);
 
     /// <summary>Returns a kind by its name in the log; null if this program does not have it.</summary>
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);
@@ -172,6 +180,15 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         {
             return null;
         }
+    }
+
+    private ActorDefinitionException Ambiguous(Type type)
+    {
+        var classes = (_byInterface.GetValueOrDefault(type) ?? []).Select(kind => kind.Actor.Name)
+            .Concat((Workers.Of(type) ?? []).Select(kind => kind.Class.Name));
+        return new ActorDefinitionException(
+            $"{string.Join(" and ", classes)} implement {type.Name}: get the actor by an interface that only its class "
+            + "implements.");
     }
 }
 

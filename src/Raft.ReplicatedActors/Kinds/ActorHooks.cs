@@ -21,6 +21,10 @@ internal sealed class ActorHooks(Type actor)
 
     public bool MayWaitInActivation => HasActivation && !NeverWaits(Activate);
 
+    /// <summary>The names of the interfaces whose methods the handlers with <see cref="IsRelay"/> await.</summary>
+    public IEnumerable<string> AwaitedByRelays => actor.Assembly.GetCustomAttributes<ActorRelayAttribute>()
+        .Where(one => one.Actor == Open(actor)).SelectMany(one => one.Awaited);
+
     /// <summary>Whether the source generator has seen that the task of a method has always ended when it returns.</summary>
     public bool NeverWaits(string method) => _synchronous.Contains(method);
 

@@ -79,7 +79,7 @@ internal static class HandlerFinder
         }
     }
 
-    private static MethodInfo ImplementationOf(Type actor, MethodInfo declared)
+    public static MethodInfo ImplementationOf(Type actor, MethodInfo declared)
     {
         if (actor.IsInterface) return declared;
         var map = actor.GetInterfaceMap(declared.DeclaringType!);

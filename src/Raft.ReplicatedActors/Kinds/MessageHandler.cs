@@ -39,7 +39,7 @@ internal abstract class MessageHandler(string name, Type type, int since, Handle
     public bool IsTransaction { get; } = method.IsTransaction;
 
     /// <summary>Whether it may await something other than actors, such as an HTTP request.</summary>
-    public bool MayWorkOutside { get; } =
+    public bool MayWorkOutside { get; set; } =
         method.IsAsynchronous && (!method.IsRelay || method.FollowsWait || method.IsTransaction);
 
     /// <summary>Whether commands that it sends can take effect without its own.</summary>

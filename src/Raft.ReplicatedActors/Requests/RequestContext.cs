@@ -27,8 +27,8 @@ public static class RequestContext
 
     private static readonly AsyncLocal<RequestValues?> Flowing = new();
 
-    /// <summary>The handler after whose end the calling code has got a context of its own.</summary>
-    private static readonly AsyncLocal<IHandlerScope?> Outlived = new();
+    /// <summary>The handler or stateless worker after whose end the calling code has got a context of its own.</summary>
+    private static readonly AsyncLocal<object?> Outlived = new();
 
     /// <summary>The user also owns the idempotency keys that the clients of state machines send.</summary>
     static RequestContext() => KeyOwner.Current = static () => Own.Owner;
@@ -52,15 +52,17 @@ public static class RequestContext
     /// <summary>A worker that a handler has started must not act for that handler's user ever after.</summary>
     private static RequestValues? Current
     {
-        get => Flowing.Value is { } values && (RunningHandler.Current is not { IsEnded: true } ended || Outlived.Value == ended)
-            ? values
-            : null;
+        get => Flowing.Value is { } values && (Ended is not { } ended || Outlived.Value == ended) ? values : null;
         set
         {
             Flowing.Value = value;
-            if (RunningHandler.Current is { IsEnded: true } ended) Outlived.Value = ended;
+            if (Ended is { } ended) Outlived.Value = ended;
         }
     }
+
+    private static object? Ended => RunningHandler.Current is { IsEnded: true } handler ? handler
+        : RunningWorker.Current is { IsEnded: true } worker ? worker
+        : null;
 
     /// <summary>Returns a value; null if there is none.</summary>
     /// <param name="key">Its key.</param>

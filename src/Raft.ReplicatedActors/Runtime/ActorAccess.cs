@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Runtime;
@@ -28,11 +29,25 @@ internal sealed class ActorAccess
             Heap = actors.Heap,
         };
         Meter = new CallMeter(actors.Catalog, Names, settings.NodeId.Value, () => process.Now);
+        var filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>(), () => Client!.OfHandlers);
+        var workers = new WorkerHost
+        {
+            Services = process.Services,
+            Actors = () => Client!.OfHandlers,
+            Codec = actors.Catalog.Codec,
+            Filters = filters,
+            Meter = Meter,
+            TimeLimit = actors.HandlerTimeout,
+            Debugging = process.Debugging,
+            Pause = process.PauseAsync,
+            Simulation = process as IWorkerSimulation,
+        };
         Client = new ActorClient(actors.Catalog, Router, Meter, actors.Count)
         {
             Watches = ActorWatches.For(settings.Client, () => process.Now, process.PauseAsync),
             IsStarting = () => process.Uptime < actors.StartTimeout,
-            Filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>(), () => Client!.OfHandlers),
+            Filters = filters,
+            Workers = new StatelessWorkers(actors.Catalog.Workers, workers),
         };
     }
 
@@ -58,6 +73,8 @@ internal interface ICallerEnvironment
 
     /// <summary>The application's services.</summary>
     IServiceProvider Services { get; }
+
+    Debugging Debugging => Debugging.Never;
 
     Task PauseAsync(TimeSpan time, CancellationToken cancellationToken);
 }

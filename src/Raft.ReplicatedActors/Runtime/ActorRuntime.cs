@@ -192,6 +192,7 @@ internal sealed class ActorRuntime : ISetHost
         var access = new ActorAccess(_actors, _process, _groups.Set.Settings, _groups.Set.NameOf, ClientOf, _groups.Routes);
         var node = _groups.Set.Settings.NodeId.Value;
         _process.Publish(access.Meter, access.Client.Watches, question => _activity.ReportAsync(node, question));
+        _process.Stopping.Register(access.Client.Workers!.Dispose);
 
         // Without the inquiry, the first command would begin a service of four groups again with one.
         _actors.Count.Learn = new GroupCountInquiry(_actors.Catalog, ClientOf(0), _groups.BeganWithSeveralAsync).LearnAsync;

@@ -18,8 +18,6 @@ internal interface IActorEnvironment : ICallerEnvironment
     /// <summary>Null if the service has no automatic backups.</summary>
     NodeArchiving? Archiving { get; }
 
-    Debugging Debugging => Debugging.Never;
-
     /// <summary>Null unless the application has a clock of its own. That of a simulation is its scheduler's.</summary>
     ServiceClock? Clock => null;
 

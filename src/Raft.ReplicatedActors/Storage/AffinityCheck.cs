@@ -66,6 +66,10 @@ internal sealed class AffinityCheck(ActorCatalog catalog, int? group)
             IsKnown = kind is not null,
             HasAffinity = kind?.AffinityKey is not null,
         };
+        var local = actor.FullKind.Length > 0 ? StoredName.LocalOf(actor.FullKind) : actor.Kind;
+        if (kind is null && catalog.Workers.HasInterface(local))
+            location.Refused = $"{local} is a stateless worker, which runs in its caller's process, and this client has only its "
+                + "interface: reference the project of its class, or add that with AddWorker<…>().";
         try
         {
             if (actor.Name.Length > 0) location.Group = Slot.FirstOwnerOf(location.Slot = catalog.SlotOf(name, actor.Name));

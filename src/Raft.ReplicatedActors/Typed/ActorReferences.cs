@@ -55,10 +55,12 @@ public static class ActorReferences
         where TActor : IActor => actors.ListAsync<ActorOf<TActor>>(prefix, after, cancellationToken);
 
     /// <summary>Returns an actor's name, which is its key as text.</summary>
-    /// <param name="actor">A reference, or <c>this</c> in an actor.</param>
+    /// <param name="actor">A reference, or <c>this</c> in an actor or a stateless worker.</param>
     /// <exception cref="ArgumentException">It is neither, but for example a fake.</exception>
     public static string GetName(this IActor actor) =>
-        KeyGuard.Behind(actor) is ReplicatedActor own ? own.Context.Name : ProxyOf(actor).Name;
+        KeyGuard.Behind(actor) is ReplicatedActor own ? own.Context.Name
+        : KeyGuard.Behind(actor) is StatelessWorker worker ? worker.Name
+        : ProxyOf(actor).Name;
 
     /// <summary>Returns an actor's key.</summary>
     /// <typeparam name="TKey">The type of the key.</typeparam>

@@ -53,9 +53,13 @@ public sealed class ActorSetterAttribute(Type actor, string handler) : Attribute
 /// <summary>For generated code: names a handler that awaits nothing but calls of actors.</summary>
 /// <param name="actor">The class.</param>
 /// <param name="handler">The name of the method; for a record, as in <c>Handle(Deposit)</c>.</param>
+/// <param name="awaited">The names of the interfaces that it calls, any of which may be a stateless worker's.</param>
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true), EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ActorRelayAttribute(Type actor, string handler) : Attribute
+public sealed class ActorRelayAttribute(Type actor, string handler, params string[] awaited) : Attribute
 {
+    /// <summary>The names of the interfaces that it calls.</summary>
+    public IReadOnlyList<string> Awaited => awaited;
+
     /// <summary>The class.</summary>
     public Type Actor => actor;
 

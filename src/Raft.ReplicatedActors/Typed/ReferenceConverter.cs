@@ -48,6 +48,7 @@ internal sealed class ReferenceConverter : JsonConverterFactory
                 $"The reference to {keyed} can't be stored or sent with its idempotency key: pass the key beside it."),
             ActorProxy proxy => proxy.ToString(),
             ReplicatedActor own => $"{MostSpecificOf(own.GetType()).Name}/{own.Context.Name}",
+            StatelessWorker own => $"{MostSpecificOf(own.GetType()).Name}/{own.Name}",
             _ => throw new ActorDefinitionException(
                 $"A {value.GetType().Name} is not an actor, so it can't be stored or sent as {typeof(TActor).Name}. To reach "
                 + "code outside of the actors, publish events and watch them there."),

@@ -7,6 +7,7 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Search;
@@ -18,7 +19,7 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Handlers;
 
 /// <summary>Gives the real <see cref="ActorRuntime"/> a simulated process: its clock, its steps and its services.</summary>
-internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
+internal sealed class ActorProcess : IActorEnvironment, ICallSender, IWorkerSimulation, IDisposable
 {
     private readonly SimulatedWorld _world;
     private readonly ActorWorkload _workload;
@@ -65,6 +66,8 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public CallMeter Meter => Client.Meter;
 
+    StatelessWorkers? ICallSender.Workers => Client.Workers;
+
     public IHandlerRunner Runner => _runner;
 
     public InboxMeter Inboxes { get; } = new();
@@ -100,6 +103,10 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
     public Task WaitAsync(Task task) => task.IsCompleted ? task : Process.Tasks.WhenAsync(() => task.IsCompleted);
 
     public void Run(Func<Task> work) => _runner.Resume(() => _ = ObserveAsync(work));
+
+    public void Resume(Action action) => _runner.Resume(action);
+
+    public Action BeginPause() => _runner.BeginPause();
 
     public void Stop(string why) => _workload.OnProblem($"{Settings.NodeId} stops: {why}");
 

@@ -5,6 +5,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -18,7 +19,7 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Testing;
 
 /// <summary>One run of a test. The test's code continues between two steps of the simulation, on its thread.</summary>
-internal sealed class TestRun : ICallerEnvironment, IDisposable
+internal sealed class TestRun : ICallerEnvironment, IWorkerSimulation, IDisposable
 {
     /// <summary>A node alone needs no heartbeats, which would be nearly all the work of a simulated day.</summary>
     private const string Alone = "raft { heartbeat-interval = 10m, election-timeout-min = 1h, election-timeout-max = 2h }\n"
@@ -179,6 +180,13 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         await AdvanceAsync(TimeSpan.Zero).ConfigureAwait(false);
     }
 
+    public void Resume(Action action) => _ = ResumeAsync(action);
+
+    /// <summary>The test's waits are not watched one by one.</summary>
+    public Action BeginPause() => static () => { };
+
+    public void OnHandlerFailed(Exception failure, string actor) => _failures.Add(failure);
+
     public void Dispose()
     {
         _meter.Dispose();
@@ -211,6 +219,12 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
                     $"Workflows have worked for {MaxWork.TotalMinutes} virtual minutes without coming to a wait: a loop needs a "
                     + "Delay or a Receive.");
         }
+    }
+
+    private async Task ResumeAsync(Action action)
+    {
+        await WhenAsync(static () => true).ConfigureAwait(false);
+        action();
     }
 
     private void RequireNoDifference()

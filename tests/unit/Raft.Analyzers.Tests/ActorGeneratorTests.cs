@@ -228,7 +228,7 @@ public sealed class ActorGeneratorTests
 
         var generated = string.Concat(Generate(source).SyntaxTrees);
 
-        Assert.Equal(isRelay, generated.Contains("ActorRelay(typeof(global::C), \"Go\")", StringComparison.Ordinal));
+        Assert.Equal(isRelay, generated.Contains("ActorRelay(typeof(global::C), \"Go\"", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -256,6 +256,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     private async Task<T> AwaitAsync<TActor, T>(
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
+        if (Catalog.FindWorker(Callee<TActor>.Type) is { } worker)
+            return await RunAsync<T>(worker, name, message, key, stop).ConfigureAwait(true);
+        using var wait = RunningWorker.BeginWait();
         try
         {
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
@@ -270,6 +273,14 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             FailureTexts.OfCallee(e, Catalog.KindOf(Callee<TActor>.Type), name);
             throw;
         }
+    }
+
+    /// <summary>A stateless worker is a part of the handler: only its own calls are steps, and it may reach the outside.</summary>
+    private Task<T> RunAsync<T>(WorkerKind worker, string name, object message, IdempotencyKey? key, CancellationToken stop)
+    {
+        RequireOpen();
+        var actor = new ActorAddress(job.Call.Kind, job.Call.Name);
+        return Elsewhere().Workers!.CallAsync<T>(worker, name, message, key, new(Client: null, actor), stop);
     }
 
     /// <summary>A query outside a transaction reads committed state and waits for no handler, so it closes no cycle.</summary>

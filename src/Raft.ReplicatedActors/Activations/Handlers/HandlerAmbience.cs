@@ -10,7 +10,7 @@ namespace Raft.ReplicatedActors.Activations.Handlers;
 /// <summary>What flows with the code of a handler: its job, its request context, its span and its log scope.</summary>
 internal static class HandlerAmbience
 {
-    private const string SpanName = "raft.actor.handle";
+    private const string SpanName = CallLabels.HandleSpan;
 
     /// <summary>Whether a handler needs it, or hooks around it. Any other one is spared the cost.</summary>
     public static bool IsNeededBy(HandlerJob job) =>

@@ -308,8 +308,8 @@ internal abstract class HandlerJob(
     /// </summary>
     public void OnCallThrough(IActorClient client, bool isMessage)
     {
-        const string Instead = "get the actor from Context, or in a filter from message.Actors; start a service's worker outside "
-            + "of handlers";
+        const string Instead = "get the actor from Context, in a filter from message.Actors, or in a stateless worker from "
+            + "Actors; start a service's worker outside of handlers";
         if (client is ActorClient) SharedRead?.End();
         if (client is not ActorClient { IsInjected: true }) return;
         RequireNoTransaction("a call through an injected IActorClient", Instead);

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Workflows.Runs;
@@ -45,6 +46,7 @@ internal sealed class WorkflowCalls(WorkflowRun run, ActorCatalog catalog) : IAc
     private Task<HistoryEntry> CallAsync<TActor>(string name, object message, IdempotencyKey? key, ReadConsistency? consistency)
     {
         run.Entered();
+        if (catalog.FindWorker(Callee<TActor>.Type) is { } worker) throw run.Refuse(StatelessWorkers.OutsideStep(worker));
         if (key is not null) throw run.Refuse("gives a call an idempotency key: leave it out, since each takes effect once");
         var kind = catalog.KindOf(Callee<TActor>.Type);
         return run.BeginAsync(new CallStep(kind, catalog.CallOf(kind, name, message, key: null).InRequest(), consistency));
