@@ -272,7 +272,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         if (catalog.FindWorker(Callee<TActor>.Type) is { } worker)
-            return await Workers!.CallAsync<T>(worker, name, message, key, new(this), cancellationToken).ConfigureAwait(InHandler);
+            return await Workers!.CallAsync<T>(worker, name, message, key, new(this), cancellationToken)
+                .ConfigureAwait(InHandler);
         using var wait = RunningWorker.BeginWait();
         try
         {

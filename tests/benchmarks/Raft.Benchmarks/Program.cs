@@ -34,6 +34,7 @@ command.Add(OrleansCommand.Create());
 command.Add(CounterNodeCommand.Create());
 command.Add(CallsCommands.Calls());
 command.Add(CallsCommands.Transactions());
+command.Add(CallsCommands.Workers());
 command.Add(CallsNode.Create());
 command.Add(WorkflowCommands.Rate());
 command.Add(WorkflowCommands.FanOut());

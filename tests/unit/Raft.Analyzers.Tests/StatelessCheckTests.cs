@@ -61,7 +61,8 @@ public sealed class StatelessCheckTests
 
     [Fact]
     public async Task The_same_calls_of_an_actor_are_reported() => Assert.Equal(
-        ["RAFT018", "RAFT023"], (await IdsAsync(Generate(Worker[..Worker.IndexOf('\n', StringComparison.Ordinal)] + Caller))).Order());
+        ["RAFT018", "RAFT023"],
+        (await IdsAsync(Generate(Worker[..Worker.IndexOf('\n', StringComparison.Ordinal)] + Caller))).Order());
 
     [Theory]
     [InlineData("interface I : IActor { [OneWay] Task Go(); } class W : StatelessWorker, I { public async Task Go() { } }")]
@@ -74,11 +75,17 @@ public sealed class StatelessCheckTests
     [Theory]
     [InlineData("""Get<IPricer>("a").Count()""", "RAFT036")]
     [InlineData("""Step("count", (key, token) => actors.Get<IPricer>("a").Count())""", "")]
-    public async Task A_workflow_calls_one_only_in_a_step(string call, string id) => Assert.Equal(id, string.Concat(await IdsAsync(
-        Generate($$"""
-            {{Worker}}
-            class Flow(IActorClient actors) : Workflow<int, int> { protected override async Task<int> Run(int n) => await {{call}}; }
-            """))));
+    public async Task A_workflow_calls_one_only_in_a_step(string call, string id)
+    {
+        var flow = $$"""
+            class Flow(IActorClient actors) : Workflow<int, int>
+            {
+                protected override async Task<int> Run(int input) => await {{call}};
+            }
+            """;
+
+        Assert.Equal(id, string.Concat(await IdsAsync(Generate(Worker + flow))));
+    }
 
     [Fact]
     public void The_generator_lists_its_class_and_the_interfaces_that_a_handler_awaits()

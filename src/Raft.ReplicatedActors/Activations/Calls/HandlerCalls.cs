@@ -275,7 +275,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
         }
     }
 
-    /// <summary>A stateless worker is a part of the handler: only its own calls are steps, and it may reach the outside.</summary>
+    /// <summary>A stateless worker is a part of the handler, so only its own calls are steps. It may read elsewhere.</summary>
     private Task<T> RunAsync<T>(WorkerKind worker, string name, object message, IdempotencyKey? key, CancellationToken stop)
     {
         RequireOpen();

@@ -9,8 +9,8 @@ namespace Raft.ReplicatedActors.Clients.Stateless;
 /// <param name="host">The process.</param>
 internal sealed class StatelessWorkers(WorkerKinds kinds, WorkerHost host) : IDisposable
 {
-    private readonly Dictionary<WorkerKind, WorkerPools> _pools =
-        kinds.All.ToDictionary(kind => kind, kind => new WorkerPools(kind, host));
+    private readonly Dictionary<WorkerKind, KeyPools> _pools =
+        kinds.All.ToDictionary(kind => kind, kind => new KeyPools(kind, host));
 
     /// <summary>Calls a worker, and waits for its result.</summary>
     /// <param name="kind">Its class.</param>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Raft.Actors.Formatting;
-using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Requests;
@@ -17,14 +16,14 @@ internal abstract class WorkerCall : RunningWorker
 
     private volatile WorkerPhase _phase;
 
-    protected WorkerCall(WorkerPools pools, string name)
+    protected WorkerCall(KeyPools pools, string name)
     {
         (Pools, Name, Node) = (pools, name, new(this));
         Handler = RunningHandler.Current is { IsEnded: false } handler ? handler : null;
         Depth = Current is WorkerCall { IsEnded: false } outer ? outer.Depth + 1 : 0;
     }
 
-    public WorkerPools Pools { get; }
+    public KeyPools Pools { get; }
 
     public string Name { get; }
 
@@ -47,7 +46,7 @@ internal abstract class WorkerCall : RunningWorker
     /// <summary>Its place among the waiting or the running calls.</summary>
     public LinkedListNode<WorkerCall> Node { get; }
 
-    public WorkerPool Pool { get; set; } = null!;
+    public KeyPool Pool { get; set; } = null!;
 
     /// <summary>Ends when it may run; null if it has not had to wait.</summary>
     public TaskCompletionSource? Turn { get; set; }
@@ -93,7 +92,7 @@ internal enum WorkerPhase
 /// <param name="name">The worker's key.</param>
 /// <param name="method">The method.</param>
 /// <param name="message">Its message, which shares nothing mutable with the caller.</param>
-internal sealed class WorkerCall<TResult>(WorkerPools pools, string name, WorkerMethod<TResult> method, object message)
+internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMethod<TResult> method, object message)
     : WorkerCall(pools, name)
 {
     private readonly TaskCompletionSource<TResult> _answer = new();

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
@@ -28,7 +29,7 @@ internal sealed record WorkerHost
     /// <summary>Null in a real process.</summary>
     public IWorkerSimulation? Simulation { get; init; }
 
-    public Microsoft.Extensions.Logging.ILogger Log => field ??= ActorLog.Of(Services);
+    public ILogger Log => field ??= ActorLog.Of(Services);
 
     /// <summary>Runs something that may continue in the user's code, and must not throw, away from the calling code.</summary>
     public void Resume(Action action)

@@ -18,6 +18,9 @@ internal sealed class ActorService(IActorClient client, ActorSystem system) : IC
     /// <summary>The same program with <c>raft.lease-reads = all</c>.</summary>
     public const string WithLeases = "with leases";
 
+    /// <summary>The setting that adds the stateless worker, which the libraries of an earlier build can't run.</summary>
+    public const string HasWorker = "HasWorker";
+
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
     public static async Task<ICalledService> StartAsync(
@@ -29,8 +32,11 @@ internal sealed class ActorService(IActorClient client, ActorSystem system) : IC
             string.Join(',', Enumerable.Range(0, nodes).Select(i => $"n{i + 1}=127.0.0.1:{firstPort + i}"));
 
         // Any customer may pay any other, so all need the same affinity key.
-        builder.UseRaft(raft => raft.AddActors(
-            actors => actors.Add<Tally>().Add<BankCustomer>().PlaceBy<BankCustomer>(_ => "bank")));
+        builder.UseRaft(raft =>
+        {
+            raft.AddActors(actors => actors.Add<Tally>().Add<BankCustomer>().PlaceBy<BankCustomer>(_ => "bank"));
+            if (builder.Configuration[HasWorker] is not null) raft.AddActors(actors => actors.AddWorker<Quoter>());
+        });
         var app = builder.Build();
         await app.StartAsync();
         return new ActorService(app.Services.GetRequiredService<IActorClient>(), app.Services.GetRequiredService<ActorSystem>());
@@ -48,6 +54,8 @@ internal sealed class ActorService(IActorClient client, ActorSystem system) : IC
     public Task ReadStaleAsync(string name) => TallyOf(name).WithConsistency(ReadConsistency.Stale).Read();
 
     public Task SumAsync(string name, int number) => TallyOf(name).Sum(number);
+
+    public Task<int> QuoteAsync(int count) => client.Get<IQuoter>("all").Quote("apples", count);
 
     public Task<long> BalanceAsync(string name) => CustomerOf(name).Balance();
 

@@ -34,8 +34,11 @@ internal sealed record CallWorkload(
             Counters: 0, UsesBank: true),
     ];
 
+    public static readonly CallWorkload OfWorker =
+        new("worker", (service, _, caller) => service.QuoteAsync(caller), Counters: 0);
+
     /// <summary>An order names a workload by its index here.</summary>
-    public static readonly CallWorkload[] All = [.. OfCluster, .. OfOneNode];
+    public static readonly CallWorkload[] All = [.. OfCluster, .. OfOneNode, OfWorker];
 
     /// <summary>The name in the help.</summary>
     public override string ToString() => Name;

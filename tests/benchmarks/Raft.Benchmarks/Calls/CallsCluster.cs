@@ -28,8 +28,9 @@ internal sealed class CallsCluster(string name, IEnumerable<WorkerProcess> worke
         var store = server is null ? data : await server.CreateDatabaseAsync();
         if (server is not null) await OrleansTables.CreateAsync(store, CancellationToken.None);
         var (port, program) = (RaftProcess.FreePorts(2 * nodes), build.Benchmark(data));
-        var workers = Enumerable.Range(0, nodes).Select(
-            i => WorkerProcess.AsWebProject(program, limit: null, CallsNode.Name, name, store, $"{i}", $"{nodes}", $"{port}"));
+        var hasWorker = $"{workloads.Contains(CallWorkload.OfWorker)}";
+        var workers = Enumerable.Range(0, nodes).Select(i => WorkerProcess.AsWebProject(
+            program, limit: null, CallsNode.Name, name, store, $"{i}", $"{nodes}", $"{port}", hasWorker));
         var cluster = new CallsCluster(build.NameOf(name), workers, workloads) { Server = server };
         await cluster.OrKillAsync(cluster.FillAsync(token));
         return cluster;

@@ -6,7 +6,7 @@ using Raft.Host.Commands.Shared;
 
 namespace Raft.Benchmarks.Calls;
 
-/// <summary><c>calls</c> and <c>transactions</c>: actors that are read, call each other, and change together.</summary>
+/// <summary><c>calls</c>, <c>transactions</c> and <c>workers</c>: what actors do besides counting.</summary>
 internal static class CallsCommands
 {
     private const int Rounds = 3;
@@ -65,6 +65,25 @@ internal static class CallsCommands
         Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token) =>
             Comparison(options, Load.Of("one key", parsed.GetValue(callers)!))
                 .RunAsync([.. CallWorkload.OfOneNode.Select(one => CallsCluster.Of(one.Name, Build.Own, nodes: 1, one))], token);
+    }
+
+    public static Command Workers()
+    {
+        var callers = Callers();
+        var command = new Command(
+            "workers",
+            "Calls of a stateless worker from within three processes, and within three silos of Orleans with PostgreSQL, which "
+            + "must be installed.")
+        {
+            callers,
+        };
+        return ComparisonOptions.AddTo(command, RunAsync, coldRounds: 0, warmupSeconds: 15, Path.GetTempPath(), Rounds);
+
+        Task RunAsync(ComparisonOptions options, ParseResult parsed, CancellationToken token) =>
+            Comparison(options, Load.Of(CallWorkload.OfWorker.Name, parsed.GetValue(callers)!))
+                .RunAsync([Of(GrainService.Name), Of(ActorService.Name)], token);
+
+        static Start<CallsCluster> Of(string name) => CallsCluster.Of(name, Build.Own, ServiceHost.Count, CallWorkload.OfWorker);
     }
 
     private static ClusterComparison<CallsCluster> Comparison(ComparisonOptions options, Load[] loads) => new(options, loads)

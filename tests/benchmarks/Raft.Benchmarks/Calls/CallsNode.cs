@@ -42,7 +42,11 @@ internal sealed class CallsNode(ICalledService service)
     {
         Argument<string> system = new("system"), data = new("data");
         Argument<int> number = new("number"), nodes = new("nodes"), port = new("first-port");
-        var command = new Command(Name, "A process of 'calls' and 'transactions'.") { system, data, number, nodes, port };
+        var hasWorker = new Argument<bool>("has-worker");
+        var command = new Command(Name, "A process of 'calls', 'transactions' and 'workers'.")
+        {
+            system, data, number, nodes, port, hasWorker,
+        };
         command.Hidden = true;
         command.SetAction(async (parsed, _) =>
         {
@@ -50,6 +54,7 @@ internal sealed class CallsNode(ICalledService service)
                 new WebApplicationOptions { Args = ["--urls=http://127.0.0.1:0"], ContentRootPath = AppContext.BaseDirectory });
             builder.Logging.SetMinimumLevel(LogLevel.Error);
             if (parsed.GetValue(system) == ActorService.WithLeases) builder.Configuration["Raft:LeaseReads"] = "all";
+            if (parsed.GetValue(hasWorker)) builder.Configuration[ActorService.HasWorker] = "true";
             Func<WebApplicationBuilder, int, int, int, string, Task<ICalledService>> start =
                 parsed.GetValue(system) == GrainService.Name ? GrainService.StartAsync : ActorService.StartAsync;
             var node = new CallsNode(await start(

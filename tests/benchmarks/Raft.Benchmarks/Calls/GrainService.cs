@@ -41,6 +41,8 @@ internal sealed class GrainService(IGrainFactory grains) : ICalledService
 
     public Task SumAsync(string name, int number) => TallyOf(name).SumAsync(number);
 
+    public Task<int> QuoteAsync(int count) => grains.GetGrain<IQuoterGrain>("all").QuoteAsync("apples", count);
+
     public Task<long> BalanceAsync(string name) => CustomerOf(name).BalanceAsync();
 
     public Task DepositAsync(string name, long checking, long savings) => CustomerOf(name).DepositAsync(checking, savings);

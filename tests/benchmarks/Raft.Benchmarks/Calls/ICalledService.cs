@@ -1,6 +1,6 @@
 namespace Raft.Benchmarks.Calls;
 
-/// <summary>The methods of <see cref="Typed.ITally"/> and <see cref="Typed.IBankCustomer"/>, in either system.</summary>
+/// <summary>The methods of the counters, the stateless worker and the bank's customers, in either system.</summary>
 internal interface ICalledService
 {
     Task AddAsync(string name);
@@ -12,6 +12,8 @@ internal interface ICalledService
     Task ReadStaleAsync(string name);
 
     Task SumAsync(string name, int number);
+
+    Task<int> QuoteAsync(int count);
 
     Task<long> BalanceAsync(string name);
 

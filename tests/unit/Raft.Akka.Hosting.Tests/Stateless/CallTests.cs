@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Collections;
 using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation;
 
@@ -32,6 +33,25 @@ public sealed class CallTests
         Task Move();
     }
 
+    public interface ISummer : IActor
+    {
+        Task<int> Sum(StoredList<int> numbers);
+    }
+
+    public interface ILedger : IActor
+    {
+        Task<int> Book(int amount);
+    }
+
+    [Fact]
+    public void A_stored_collection_arrives_as_a_copy_with_its_elements() =>
+        Simulate.Actors(actors => actors.AddWorker<Summer>().Add<Ledger>()).Test(async test =>
+        {
+            var ledger = test.Actors.Get<ILedger>("a");
+
+            Assert.Equal((101, 103, 106), (await ledger.Book(1), await ledger.Book(2), await ledger.Book(3)));
+        });
+
     [Fact]
     public void Arguments_and_results_are_copied_unless_they_are_immutable() => _office.Simulated().Test(async test =>
     {
@@ -59,7 +79,7 @@ public sealed class CallTests
     });
 
     [Fact]
-    public void Refusals_and_declared_exceptions_arrive_as_they_are_and_others_as_failures() => _office.Simulated().Test(async test =>
+    public void Only_refusals_and_declared_exceptions_arrive_as_they_are() => _office.Simulated().Test(async test =>
     {
         _office.Job = (_, what, _) => throw (what switch
         {
@@ -69,12 +89,12 @@ public sealed class CallTests
         });
         var clerk = test.Actors.Get<IClerk>("a");
 
-        await Assert.ThrowsAsync<ActorRefusedException>(() => clerk.Do("refused"));
-        await Assert.ThrowsAsync<ClosedException>(() => clerk.Do("closed"));
+        await Assert.ThrowsAsync<ActorRefusedException>(() => clerk.Run("refused"));
+        await Assert.ThrowsAsync<ClosedException>(() => clerk.Run("closed"));
         Assert.Empty(test.Failures);
-        Assert.IsType<FormatException>((await Assert.ThrowsAsync<ActorFailedException>(() => clerk.Do("a"))).InnerException);
+        Assert.IsType<FormatException>((await Assert.ThrowsAsync<ActorFailedException>(() => clerk.Run("a"))).InnerException);
         Assert.IsType<FormatException>(Assert.Single(test.Failures));
-        var passed = await Assert.ThrowsAsync<ActorFailedException>(() => test.Actors.Get<IPurse>("ann").Delegate("b"));
+        var passed = await Assert.ThrowsAsync<ActorFailedException>(() => test.Actors.Get<IPurse>("ann").Consult("b"));
         Assert.Equal("b", Assert.IsType<FormatException>(passed.InnerException).Message);
     });
 
@@ -87,7 +107,7 @@ public sealed class CallTests
         var returned = await test.Actors.Get<IClerk>("tom").Ask(ann);
         await ann.Hire(returned);
 
-        Assert.Equal((1, "tom", "tom"), (await ann.Read(), await returned.Do(""), await ann.UseHired("")));
+        Assert.Equal((1, "tom", "tom"), (await ann.Read(), await returned.Run(""), await ann.UseHired("")));
     });
 
     [Fact]
@@ -120,12 +140,12 @@ public sealed class CallTests
         var clerk = test.Actors.Get<IClerk>("a");
         _office.Act = (context, what) =>
         {
-            context.Tell(context.Get<IClerk>("a"), one => one.Do(what));
+            context.Tell(context.Get<IClerk>("a"), one => one.Run(what));
             return Task.FromResult(what);
         };
         Func<Task>[] uses =
         [
-            () => clerk.WithIdempotencyKey(new IdempotencyKey("k")).Do(""),
+            () => clerk.WithIdempotencyKey(new IdempotencyKey("k")).Run(""),
             () => clerk.WatchAsync<object>().FirstAsync().AsTask(),
             () => test.Actors.ListAsync<IClerk>().CountAsync().AsTask(),
             () => test.Actors.Get<IPurse>("ann").Act(""),
@@ -154,6 +174,29 @@ public sealed class CallTests
     public sealed class Region : StatelessWorker, IRegion
     {
         public ValueTask<string> Describe() => new($"{this.GetKey().Id} in {this.GetKey().Text}");
+    }
+
+    public sealed class Summer : StatelessWorker, ISummer
+    {
+        public Task<int> Sum(StoredList<int> numbers)
+        {
+            numbers.Add(100);
+            return Task.FromResult(numbers.Sum());
+        }
+    }
+
+    public sealed class LedgerState
+    {
+        public StoredList<int> Amounts { get; } = [];
+    }
+
+    public sealed class Ledger : ReplicatedActor<LedgerState>, ILedger
+    {
+        public Task<int> Book(int amount)
+        {
+            State.Amounts.Add(amount);
+            return Context.Get<ISummer>("a").Sum(State.Amounts);
+        }
     }
 
     public sealed class Shop : ReplicatedActor<int>, IShop

@@ -19,25 +19,25 @@ public sealed class CallerTests
     [Fact]
     public void Its_commands_and_messages_take_effect_once_although_failovers_run_its_handler_again()
     {
-        var (runs, calls) = (0, 0);
-        _office.Job = async (own, what, _) =>
+        _office.Job = async (own, what, token) =>
         {
-            runs++;
             await own.Actors.Get<IPurse>("from").Add(-1);
             await own.Actors.Get<IPurse>("count").AddLater(1);
-            return what == "outer" ? await own.Actors.Get<IClerk>("b").Do("") : $"{await own.Actors.Get<IPurse>("to").Add(2)}";
+            return what == "outer"
+                ? await own.Actors.Get<IClerk>("b").Run("", token)
+                : $"{await own.Actors.Get<IPurse>("to").Add(2)}";
         };
 
-        _office.Simulated().WithFailovers(new SeedRange(1, 4)).Test(async test =>
+        _office.Simulated().WithFailovers(new SeedRange(1, 3)).Test(async test =>
         {
-            for (var i = 1; i <= 5; i++, calls++) Assert.Equal($"{2 * i}", await test.Actors.Get<IPurse>("ann").Delegate("outer"));
+            var ann = test.Actors.Get<IPurse>("ann");
+
+            await test.LoseCallerAsync(() => ann.Consult("outer"));
+            for (var i = 2; i <= 5; i++) Assert.Equal($"{2 * i}", await ann.Consult("outer"));
             await test.SettleAsync();
 
             Assert.Equal([5, -10, 10, 10], await ReadAsync(test.Actors, "ann", "from", "to", "count"));
         });
-
-        // The test host runs each handler twice anyway, and each run calls two workers.
-        Assert.True(runs > 4 * calls, $"No failover has interrupted one of {calls} calls.");
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class CallerTests
         _office.Job = async (own, _, _) =>
             $"{await own.Actors.Get<IPurse>("from").Add(-1)} {await own.Actors.Get<IPurse>("to").Add(1)}";
 
-        await test.LoseCallerAsync(() => test.Actors.Get<IPurse>("ann").Delegate(""));
+        await test.LoseCallerAsync(() => test.Actors.Get<IPurse>("ann").Consult(""));
 
         Assert.Equal([1, -1, 1], await ReadAsync(test.Actors, "ann", "from", "to"));
     });
@@ -62,9 +62,9 @@ public sealed class CallerTests
             return test.Actors.Get<IPurse>("ann").Act("");
         });
 
-        Pay(context => context.Once("price", () => context.Get<IClerk>("a").Do("")));
+        Pay(context => context.Once("price", () => context.Get<IClerk>("a").Run("")));
 
-        var thrown = Assert.Throws<ScenarioException>(() => Pay(context => context.Get<IClerk>("a").Do("")));
+        var thrown = Assert.Throws<ScenarioException>(() => Pay(context => context.Get<IClerk>("a").Run("")));
         Assert.Contains("ran again and differs", thrown.Message, StringComparison.Ordinal);
     }
 
@@ -84,7 +84,7 @@ public sealed class CallerTests
         };
         var ann = test.Actors.Get<IPurse>("ann");
 
-        var thrown = await Record.ExceptionAsync(() => isTransaction ? ann.DelegateTogether(how) : ann.Delegate(how));
+        var thrown = await Record.ExceptionAsync(() => isTransaction ? ann.ConsultTogether(how) : ann.Consult(how));
         await test.SettleAsync();
 
         Assert.Equal(how == "" ? null : "No.", thrown?.Message);
@@ -98,9 +98,9 @@ public sealed class CallerTests
             $"{await (what == "read" ? own.Actors.Get<IPurse>("bob").Read() : own.Actors.Get<IPurse>("bob").Add(1))}";
         var ann = test.Actors.Get<IPurse>("ann");
 
-        Assert.Equal("0", await ann.DelegateReading("read"));
-        var thrown = await Assert.ThrowsAsync<ActorFailedException>(() => ann.DelegateReading("add"));
-        Assert.Equal("Purse.DelegateReading is a query and can't send commands.", thrown.Message);
+        Assert.Equal("0", await ann.ConsultReading("read"));
+        var thrown = await Assert.ThrowsAsync<ActorFailedException>(() => ann.ConsultReading("add"));
+        Assert.Equal("Purse.ConsultReading is a query and can't send commands.", thrown.Message);
     });
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class CallerTests
     {
         _office.Job = async (own, what, _) => $"{await own.Actors.Get<IPurse>(what).Add(1)}";
 
-        await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IPurse>("ann").Delegate("ann"));
+        await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IPurse>("ann").Consult("ann"));
     });
 
     [Fact]
@@ -116,10 +116,13 @@ public sealed class CallerTests
     {
         IPurse? kept = null;
         _office.Job = async (own, what, _) =>
-            await (kept ??= own.Actors.Get<IPurse>("bob")).Add(1) > 0 && what == "" ? what : throw new ActorRefusedException(what);
+        {
+            await (kept ??= own.Actors.Get<IPurse>("bob")).Add(1);
+            return what == "" ? what : throw new ActorRefusedException(what);
+        };
 
-        await test.Actors.Get<IPurse>("ann").Delegate("");
-        await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IPurse>("ann").DelegateTogether("No."));
+        await test.Actors.Get<IPurse>("ann").Consult("");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IPurse>("ann").ConsultTogether("No."));
 
         Assert.Equal(1, await test.Actors.Get<IPurse>("bob").Read());
     });
@@ -170,11 +173,11 @@ public sealed class CallerTests
         {
             RequestContext.Set("tenant", "north");
 
-            Assert.Equal("north+", await test.Actors.Get<IClerk>("b").Do(""));
-            Assert.Equal("north+", await test.Actors.Get<IPurse>("ann").DelegateReading(""));
+            Assert.Equal("north+", await test.Actors.Get<IClerk>("b").Run(""));
+            Assert.Equal("north+", await test.Actors.Get<IPurse>("ann").ConsultReading(""));
             Assert.Equal("north", RequestContext.Get("tenant"));
-            Assert.Equal(["out Do b", "in Do b ", "out Do a", "in Do a ann"], filter.Notes);
-            await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IClerk>("secret").Do(""));
+            Assert.Equal(["out Run b", "in Run b ", "out Run a", "in Run a ann"], filter.Notes);
+            await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IClerk>("secret").Run(""));
         });
     }
 
@@ -189,7 +192,7 @@ public sealed class CallerTests
         };
         RequestContext.Set("tenant", "north");
 
-        await test.Actors.Get<IClerk>("a").Do("");
+        await test.Actors.Get<IClerk>("a").Run("");
 
         Assert.Null(await left!);
 

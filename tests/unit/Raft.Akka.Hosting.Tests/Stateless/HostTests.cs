@@ -27,7 +27,7 @@ public sealed class HostTests : IDisposable
         {
             var clerk = node.Actors.Get<IClerk>("a");
 
-            Assert.Equal("ab", string.Concat(await Task.WhenAll(clerk.Do("a"), clerk.Do("b"))));
+            Assert.Equal("ab", string.Concat(await Task.WhenAll(clerk.Run("a"), clerk.Run("b"))));
         }
 
         // The start has created one, to see that its services are there.
@@ -37,11 +37,12 @@ public sealed class HostTests : IDisposable
     [Fact]
     public async Task Handlers_and_other_callers_share_a_pool_without_a_deadlock_and_operators_see_only_actors()
     {
-        _office.Job = async (own, what, _) => what == "" ? $"{await own.Actors.Get<IClerk>("b").Work(TimeSpan.Zero)}"
-            : await own.Actors.Get<IPurse>(what).Delegate("");
+        _office.Job = async (own, what, token) => what == ""
+            ? $"{await own.Actors.Get<IClerk>("b").Work(TimeSpan.Zero, token)}"
+            : await own.Actors.Get<IPurse>(what).Consult("");
         await using var node = await StartAsync();
 
-        await Task.WhenAll(Enumerable.Range(0, 200).Select(i => node.Actors.Get<IClerk>("a").Do($"p{i % 2}"))).WaitAsync(Patience);
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(i => node.Actors.Get<IClerk>("a").Run($"p{i % 2}")));
 
         Assert.Equal(100, await node.Actors.Get<IPurse>("p0").Read());
         var overview = await node.Get<ActorInspector>().GetOverviewAsync();
@@ -55,7 +56,7 @@ public sealed class HostTests : IDisposable
         _office.Job = (_, what, token) => Task.FromResult($"{cancelled.TrySetResult(token.WaitHandle.WaitOne(Patience))}");
         await using var node = await StartAsync("Actors:HandlerTimeout=100ms");
 
-        await Assert.ThrowsAsync<ActorFailedException>(() => node.Actors.Get<IClerk>("a").Do(""));
+        await Assert.ThrowsAsync<ActorFailedException>(() => node.Actors.Get<IClerk>("a").Run(""));
 
         Assert.True(await cancelled.Task);
     }
@@ -76,14 +77,15 @@ public sealed class HostTests : IDisposable
         await using var node = await StartAsync("NodeId=n1", $"Members=n1=127.0.0.1:{_port}");
         await using var with = await StartAsync(contacts);
         await using var without = await Service.StartAsync(_root, configure: null, contacts);
-        _office.Job = (own, _, _) => Task.FromResult($"{own.Actors.GetType().Name}");
+        _office.Job = (own, _, _) => Task.FromResult(own.Actors == with.Actors ? "in the client" : "elsewhere");
 
         var clerk = await with.Actors.Get<IClerk>("a").Ask(with.Actors.Get<IPurse>("ann"));
 
-        Assert.Equal((1, "RemoteActorClient"), (await node.Actors.Get<IPurse>("ann").Read(), await clerk.Do("")));
-        var listed = await Assert.ThrowsAsync<ActorDefinitionException>(() => with.Actors.ListAsync<IClerk>().CountAsync().AsTask());
+        Assert.Equal((1, "in the client"), (await node.Actors.Get<IPurse>("ann").Read(), await clerk.Run("")));
+        var listed = await Assert.ThrowsAsync<ActorDefinitionException>(
+            () => with.Actors.ListAsync<IClerk>().CountAsync().AsTask());
         Assert.StartsWith("IClerk is a stateless worker, which has no messages", listed.Message, StringComparison.Ordinal);
-        var lacking = await Assert.ThrowsAsync<ActorDefinitionException>(() => without.Actors.Get<IClerk>("a").Do(""));
+        var lacking = await Assert.ThrowsAsync<ActorDefinitionException>(() => without.Actors.Get<IClerk>("a").Run(""));
         Assert.Equal(
             "IClerk is a stateless worker, which runs in its caller's process, and this client has only its interface: reference "
             + "the project of its class, or add that with AddWorker<…>().",
@@ -119,7 +121,7 @@ public sealed class HostTests : IDisposable
         await node.Actors.Get<IClerk>("a").Ask(node.Actors.Get<IPurse>("ann"));
         _office.Job = (_, what, _) => throw new ClosedException(what);
         Activity.Current = null;
-        await Assert.ThrowsAsync<ClosedException>(() => node.Actors.Get<IClerk>("a").Do(""));
+        await Assert.ThrowsAsync<ClosedException>(() => node.Actors.Get<IClerk>("a").Run(""));
 
         var byId = spans.Where(span => span.TraceId == caller.TraceId).ToDictionary(span => span.SpanId);
         var inner = byId.Values.Single(span => span.DisplayName == "call Purse.Add");

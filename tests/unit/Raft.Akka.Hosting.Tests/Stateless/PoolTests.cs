@@ -25,7 +25,7 @@ public sealed class PoolTests
     public void A_call_beyond_the_queue_is_refused_as_overloaded() => _office.Simulated().Test(async test =>
     {
         var clerk = test.Actors.Get<IClerk>("a");
-        Task[] accepted = [.. Enumerable.Range(0, 2 + WorkerPools.MaxWaiting).Select(_ => clerk.Work(Second / 1000))];
+        Task[] accepted = [.. Enumerable.Range(0, 2 + KeyPools.MaxWaiting).Select(_ => clerk.Work(Second / 1000))];
 
         await Assert.ThrowsAsync<OverloadedException>(() => clerk.Work(Second));
         await Task.WhenAll(accepted);
@@ -34,7 +34,7 @@ public sealed class PoolTests
     [Fact]
     public void A_handler_waits_where_others_are_refused() => _office.Simulated().Test(async test =>
     {
-        _office.Act = async (context, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 10 + WorkerPools.MaxWaiting)
+        _office.Act = async (context, _) => $"{(await Task.WhenAll(Enumerable.Range(0, 10 + KeyPools.MaxWaiting)
             .Select(_ => context.Get<IClerk>("a").Work(Second / 1000)))).Distinct().Count()} objects";
 
         Assert.Equal("2 objects", await test.Actors.Get<IPurse>("ann").Act(""));
@@ -57,7 +57,7 @@ public sealed class PoolTests
     [Fact]
     public void The_key_that_was_used_longest_ago_makes_room() => _office.Simulated().Test(async test =>
     {
-        for (var key = 0; key <= WorkerPools.MaxIdleKeys; key++) await test.Actors.Get<IClerk>($"{key}").Do("");
+        for (var key = 0; key <= KeyPools.MaxIdleKeys; key++) await test.Actors.Get<IClerk>($"{key}").Run("");
         await test.SettleAsync();
 
         Assert.Equal(1, _office.Disposed);
@@ -69,9 +69,9 @@ public sealed class PoolTests
     {
         var gate = new TaskCompletionSource<string>();
         _office.Job = (_, _, _) => gate.Task;
-        Task[] busy = [.. Enumerable.Range(0, WorkerPools.MaxBusyKeys).Select(key => test.Actors.Get<IClerk>($"{key}").Do(""))];
+        Task[] busy = [.. Enumerable.Range(0, KeyPools.MaxBusyKeys).Select(key => test.Actors.Get<IClerk>($"{key}").Run(""))];
 
-        await Assert.ThrowsAsync<OverloadedException>(() => test.Actors.Get<IClerk>("further").Do(""));
+        await Assert.ThrowsAsync<OverloadedException>(() => test.Actors.Get<IClerk>("further").Run(""));
         Assert.DoesNotContain(busy, call => call.IsCompleted);
     });
 
@@ -86,12 +86,12 @@ public sealed class PoolTests
             return what;
         };
         using var stop = new CancellationTokenSource();
-        Task[] calls = [clerk.Do("first", stop.Token), clerk.Do("second", stop.Token), clerk.Do("waiting", stop.Token)];
+        Task[] calls = [clerk.Run("first", stop.Token), clerk.Run("second", stop.Token), clerk.Run("waiting", stop.Token)];
 
         Cancel(stop);
 
         Assert.All(calls, call => Assert.True(call.IsCanceled));
-        await clerk.Do("later");
+        await clerk.Run("later");
         Assert.Equal(["first", "second", "later"], done);
 
         // CancelAsync would use the thread pool.
@@ -99,21 +99,21 @@ public sealed class PoolTests
     });
 
     [Fact]
-    public void At_the_time_limit_the_call_fails_and_the_pool_goes_on_without_its_object() => _office.Simulated().Test(async test =>
+    public void At_the_time_limit_the_call_fails_and_its_object_is_replaced() => _office.Simulated().Test(async test =>
     {
         var (clerk, began, seen) = (test.Actors.Get<IClerk>("a"), test.UtcNow, new List<string>());
         _office.Job = async (own, _, token) =>
         {
-            await own.Pause(TimeSpan.FromMinutes(1));
+            await own.Pause(TimeSpan.FromMinutes(1), CancellationToken.None);
             var late = await Record.ExceptionAsync(() => own.Actors.Get<IPurse>("ann").Add(1));
             seen.Add($"{token.IsCancellationRequested} {late?.GetType().Name}");
             return "late";
         };
-        var (first, second, waiting) = (clerk.Do(""), clerk.Do(""), clerk.Work(Second));
+        var (first, second, waiting) = (clerk.Run(""), clerk.Run(""), clerk.Work(Second));
 
         var thrown = await Assert.ThrowsAsync<ActorFailedException>(() => Task.WhenAll(first, second));
 
-        Assert.StartsWith("Clerk did not handle Do within 30 s", thrown.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Clerk did not handle Run within 30 s", thrown.Message, StringComparison.Ordinal);
         Assert.InRange((test.UtcNow - began).TotalSeconds, 30, 34);
         Assert.Equal((3, 0), (await waiting, _office.Disposed));
         await test.AdvanceAsync(TimeSpan.FromMinutes(1));
@@ -126,10 +126,10 @@ public sealed class PoolTests
     public void A_worker_can_call_itself_beyond_its_limit_with_objects_that_end_with_their_calls() =>
         _office.Simulated().Test(async test =>
         {
-            _office.Job = async (own, what, _) =>
-                what.Length == 5 ? what : await own.Actors.Get<IClerk>(own.Name).Do($"{what}{own.Number}");
+            _office.Job = async (own, what, token) =>
+                what.Length == 5 ? what : await own.Actors.Get<IClerk>(own.Name).Run($"{what}{own.Number}", token);
 
-            Assert.Equal("12345", await test.Actors.Get<IClerk>("a").Do(""));
+            Assert.Equal("12345", await test.Actors.Get<IClerk>("a").Run(""));
             await test.SettleAsync();
             Assert.Equal((6, 4), (_office.Created, _office.Disposed));
         });
@@ -137,9 +137,9 @@ public sealed class PoolTests
     [Fact]
     public void An_endless_cycle_of_workers_is_refused() => _office.Simulated().Test(async test =>
     {
-        _office.Job = (own, what, _) => own.Actors.Get<IClerk>(own.Name == "a" ? "b" : "a").Do(what);
+        _office.Job = (own, what, token) => own.Actors.Get<IClerk>(own.Name == "a" ? "b" : "a").Run(what, token);
 
-        var thrown = await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IClerk>("a").Do(""));
+        var thrown = await Assert.ThrowsAsync<ActorRefusedException>(() => test.Actors.Get<IClerk>("a").Run(""));
 
         Assert.StartsWith("More than 32 stateless workers would wait in a row", thrown.Message, StringComparison.Ordinal);
     });
@@ -150,9 +150,9 @@ public sealed class PoolTests
     public void A_handler_does_not_wait_for_workers_that_wait_for_its_actor(int workerBegins, int handlerBegins) =>
         _office.Simulated().Test(async test =>
         {
-            _office.Job = async (own, what, _) =>
+            _office.Job = async (own, what, token) =>
             {
-                await own.Pause(workerBegins * Second);
+                await own.Pause(workerBegins * Second, token);
                 return $"{await own.Actors.Get<IPurse>(what).Add(1)}";
             };
             _office.Act = async (context, _) =>
@@ -160,9 +160,9 @@ public sealed class PoolTests
                 await context.Get<IClerk>("timer").Work(handlerBegins * Second);
                 return $"{await context.Get<IClerk>("a").Work(Second)}";
             };
-            Task<string> Delegate(string name) => test.Actors.Get<IPurse>(name).Delegate("ann");
+            Task<string> Consult(string name) => test.Actors.Get<IPurse>(name).Consult("ann");
 
-            await Task.WhenAll(test.Actors.Get<IPurse>("ann").Act(""), Delegate("bob"), Delegate("cid"));
+            await Task.WhenAll(test.Actors.Get<IPurse>("ann").Act(""), Consult("bob"), Consult("cid"));
 
             Assert.Equal(2, await test.Actors.Get<IPurse>("ann").Read());
             Assert.Empty(test.Failures);

@@ -11,7 +11,7 @@ public interface IClerk : IActor
 
     /// <summary>Does what the test has given to the <see cref="Office"/>.</summary>
     [Throws(typeof(ClosedException))]
-    Task<string> Do(string what, CancellationToken cancellationToken = default);
+    Task<string> Run(string what, CancellationToken cancellationToken = default);
 
     Task<List<int>> Collect(List<int> numbers);
 
@@ -31,13 +31,13 @@ public interface IPurse : IActor
     Task<int> Read();
 
     /// <summary>Calls the clerk, and then adds one.</summary>
-    Task<string> Delegate(string what);
+    Task<string> Consult(string what);
 
     [Transaction]
-    Task<string> DelegateTogether(string what);
+    Task<string> ConsultTogether(string what);
 
     [ReadOnly]
-    Task<string> DelegateReading(string what);
+    Task<string> ConsultReading(string what);
 
     /// <summary>Does what the test has given to the <see cref="Office"/>.</summary>
     Task<string> Act(string what);
@@ -86,7 +86,8 @@ public sealed class Clerk(Office office, TimeProvider time) : StatelessWorker, I
 
     public int Number { get; } = office.Hire();
 
-    public Task Pause(TimeSpan pause, CancellationToken cancellationToken = default) => Task.Delay(pause, time, cancellationToken);
+    public Task Pause(TimeSpan pause, CancellationToken cancellationToken = default) =>
+        Task.Delay(pause, time, cancellationToken);
 
     public async Task<int> Work(TimeSpan time, CancellationToken cancellationToken)
     {
@@ -96,7 +97,7 @@ public sealed class Clerk(Office office, TimeProvider time) : StatelessWorker, I
         return Number;
     }
 
-    public Task<string> Do(string what, CancellationToken cancellationToken) => office.Job(this, what, cancellationToken);
+    public Task<string> Run(string what, CancellationToken cancellationToken) => office.Job(this, what, cancellationToken);
 
     public Task<List<int>> Collect(List<int> numbers)
     {
@@ -126,16 +127,16 @@ public sealed class Purse(Office office) : ReplicatedActor<PurseState>, IPurse
 
     public Task<int> Read() => Task.FromResult(State.Balance);
 
-    public async Task<string> Delegate(string what)
+    public async Task<string> Consult(string what)
     {
-        var answer = await Context.Get<IClerk>("a").Do(what);
+        var answer = await Context.Get<IClerk>("a").Run(what);
         State = State with { Balance = State.Balance + 1 };
         return answer;
     }
 
-    public Task<string> DelegateTogether(string what) => Delegate(what);
+    public Task<string> ConsultTogether(string what) => Consult(what);
 
-    public Task<string> DelegateReading(string what) => Context.Get<IClerk>("a").Do(what);
+    public Task<string> ConsultReading(string what) => Context.Get<IClerk>("a").Run(what);
 
     public Task<string> Act(string what) => office.Act(Context, what);
 
@@ -145,17 +146,17 @@ public sealed class Purse(Office office) : ReplicatedActor<PurseState>, IPurse
         return Task.CompletedTask;
     }
 
-    public Task<string> UseHired(string what) => State.Hired!.Do(what);
+    public Task<string> UseHired(string what) => State.Hired!.Run(what);
 }
 
 public sealed class Errand(IActorClient actors) : Workflow<string, string>
 {
     protected override Task<string> Run(string input) => input switch
     {
-        "step" => Step("ask", (_, token) => actors.Get<IClerk>("a").Do(input, token)),
+        "step" => Step("ask", (_, token) => actors.Get<IClerk>("a").Run(input, token)),
 #pragma warning disable RAFT031, RAFT036 // The test is about what a build without the analyzers gets.
-        "own" => Get<IClerk>("a").Do(input),
-        _ => actors.Get<IClerk>("a").Do(input),
+        "own" => Get<IClerk>("a").Run(input),
+        _ => actors.Get<IClerk>("a").Run(input),
 #pragma warning restore RAFT031, RAFT036
     };
 }

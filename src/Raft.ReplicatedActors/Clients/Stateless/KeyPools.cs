@@ -9,7 +9,7 @@ namespace Raft.ReplicatedActors.Clients.Stateless;
 /// </summary>
 /// <param name="kind">The class.</param>
 /// <param name="host">The process.</param>
-internal sealed class WorkerPools(WorkerKind kind, WorkerHost host)
+internal sealed class KeyPools(WorkerKind kind, WorkerHost host)
 {
     public const int MaxWaiting = 1024;
     public const int MaxBusyKeys = 16_384;
@@ -21,10 +21,10 @@ internal sealed class WorkerPools(WorkerKind kind, WorkerHost host)
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, WorkerPool> _pools = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KeyPool> _pools = new(StringComparer.Ordinal);
 
     /// <summary>The pools without calls; the first has had none for the longest time.</summary>
-    private readonly LinkedList<WorkerPool> _idle = [];
+    private readonly LinkedList<KeyPool> _idle = [];
     private readonly TimeSpan _pause = TimeSpan.FromTicks(Math.Max(host.TimeLimit.Ticks / LooksPerLimit, ShortestPause.Ticks));
     private bool _isWatching;
     private bool _isStopped;
@@ -43,7 +43,7 @@ internal sealed class WorkerPools(WorkerKind kind, WorkerHost host)
             var pool = _pools.GetValueOrDefault(call.Name);
             if (isRefusable && pool is not { HasCalls: true } && _pools.Count - _idle.Count >= MaxBusyKeys)
                 throw Overloaded($"{MaxBusyKeys} keys of the stateless worker {kind.Name} are busy");
-            if (pool is null) _pools.Add(call.Name, pool = new WorkerPool(call.Name, kind.MaxObjects));
+            if (pool is null) _pools.Add(call.Name, pool = new KeyPool(call.Name, kind.MaxObjects));
             else if (!pool.HasCalls) _idle.Remove(pool.Node);
             call.Pool = pool;
             if (pool.CanRun(call)) pool.Run(call);
@@ -121,12 +121,12 @@ internal sealed class WorkerPools(WorkerKind kind, WorkerHost host)
         if (_idle.Count > MaxIdleKeys) Expire(_idle.First!.Value, maxLooks: 0);
     }
 
-    private void Advance(WorkerPool pool)
+    private void Advance(KeyPool pool)
     {
         if (pool.RunNext() is { } next) host.Resume(next.Turn!.SetResult);
     }
 
-    private void Expire(WorkerPool pool, int maxLooks)
+    private void Expire(KeyPool pool, int maxLooks)
     {
         foreach (var instance in pool.TakeIdle(maxLooks)) host.End(instance);
         if (!pool.HasCalls && !pool.HasObjects && _pools.Remove(pool.Name)) _idle.Remove(pool.Node);

@@ -2,8 +2,8 @@ using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Clients.Stateless;
 
-/// <summary>The objects and the calls of one key of a stateless worker. Its <see cref="WorkerPools"/> lock it.</summary>
-internal sealed class WorkerPool
+/// <summary>The objects and the calls of one key of a stateless worker. Its <see cref="KeyPools"/> lock it.</summary>
+internal sealed class KeyPool
 {
     /// <summary>The number of calls that may run beyond the limit.</summary>
     public const int MaxExtras = 1024;
@@ -20,12 +20,12 @@ internal sealed class WorkerPool
     /// <summary>The running calls that wait for an actor or a worker.</summary>
     private int _blocked;
 
-    public WorkerPool(string name, int maxObjects) => (Name, _maxObjects, Node) = (name, maxObjects, new(this));
+    public KeyPool(string name, int maxObjects) => (Name, _maxObjects, Node) = (name, maxObjects, new(this));
 
     public string Name { get; }
 
     /// <summary>Its place among the pools without calls.</summary>
-    public LinkedListNode<WorkerPool> Node { get; }
+    public LinkedListNode<KeyPool> Node { get; }
 
     public int WaitingCount => _waiting.Count;
 
