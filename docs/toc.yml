@@ -45,6 +45,8 @@
           href: actors/failed-messages.md
         - name: Subscriptions
           href: actors/subscriptions.md
+        - name: Broadcasts
+          href: actors/broadcasts.md
         - name: Request context and filters
           href: actors/context.md
         - name: Test actors

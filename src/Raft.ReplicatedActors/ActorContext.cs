@@ -266,6 +266,11 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <param name="value">The event, of at most 128 KiB. Subscribers choose it by its class or a base type.</param>
     public void Publish(object value) => Add(new PublishEvent(value ?? throw new ArgumentNullException(nameof(value))));
 
+    /// <inheritdoc cref="IActorClient.GetBroadcast" path="/*[not(self::exception)]"/>
+    /// <exception cref="ActorRefusedException">The name is not such a text.</exception>
+    public BroadcastSender<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => new(this, name);
+
     /// <summary>
     /// Removes the actor with its state and its reminders after this command. The next command finds a new actor. This one
     /// fails if it goes on to change the state, or to start a reminder, a timer or a subscription.

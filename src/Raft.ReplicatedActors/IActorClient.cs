@@ -110,6 +110,13 @@ public interface IActorClient
     /// <exception cref="RaftClientException">Some groups may have the new version; call it again.</exception>
     Task RaiseVersionAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Returns a broadcast, whose messages reach the watchers in all processes at most once.</summary>
+    /// <typeparam name="TMessage">The type of its messages, which identifies it together with the name.</typeparam>
+    /// <param name="name">Any text of 1 to 255 characters.</param>
+    /// <exception cref="ArgumentException">It is not such a text.</exception>
+    IBroadcast<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => throw Lacks(nameof(GetBroadcast));
+
     /// <summary>A fake that was written before a member existed still compiles.</summary>
     private NotSupportedException Lacks(string member) => new($"{GetType().Name} does not implement {member}.");
 }

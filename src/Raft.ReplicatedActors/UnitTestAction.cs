@@ -21,6 +21,7 @@ internal sealed class UnitTestAction(ActorAction action) : RecordedAction(action
         SetReminderEvery every => Remember(every.Message, message => every with { Message = message }),
         StartTimer start => Remember(start.Message, message => start with { Message = message }),
         PublishEvent publish => Remember(publish.Event, value => new PublishEvent(value)),
+        SendBroadcast send => Remember(send.Message, message => send with { Message = message }),
         IEmitEffect emit => Remember(emit.Effect, emit.With),
         _ => () => action,
     };

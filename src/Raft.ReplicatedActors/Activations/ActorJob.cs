@@ -95,6 +95,11 @@ internal sealed class ActorJob(
     /// <summary>Once the job has ended: whether its decision starts or stops timers of its actor.</summary>
     public bool ChangesTimers => Outcome.HasResult && (TimerChanges is not null || Change.IsDeleted);
 
+    /// <summary>What the handler has broadcast; null for nothing.</summary>
+    public List<BroadcastMessage>? Broadcasts { get; set; }
+
+    public long BroadcastBytes { get; set; }
+
     /// <summary>Why the command fails without its handler; null if it does not.</summary>
     public string? Refusal { get; set; }
 

@@ -31,6 +31,7 @@ internal sealed class CommandSequencer
     private readonly ReminderClock _reminders;
     private readonly Screening _screening;
     private readonly UnsettledJobs _unsettled = new();
+    private readonly HeldBroadcasts _broadcasts;
     private readonly JobPicker _picker;
     private readonly Func<bool> _areSlotsRepaired;
     private readonly IDisposable? _advances;
@@ -45,7 +46,7 @@ internal sealed class CommandSequencer
         Activations = new ActivationTable(scheduler, maxIdle);
         Memory = new CommandMemory(scheduler, Wake);
         scheduler.Memory.Short += Activations.Shed;
-        _writer = new DecisionWriter(store, leader);
+        (_writer, _broadcasts) = (new DecisionWriter(store, leader), new HeldBroadcasts(this, scheduler.Host.Broadcast));
         CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
         (Records, Resumptions) = (new RecordKeeper(store, this, scheduler, leader), new Resumptions(store, this, scheduler));
@@ -269,6 +270,7 @@ internal sealed class CommandSequencer
         OnLeft(job, isApplied);
         if (!isApplied) Resumptions.Resume(job);
         if (isApplied) ActivationTimer.OnApplied(job);
+        if (isApplied) _broadcasts.OnApplied(job);
         if (isApplied && !job.IsIgnored && !job.IsBehind) _store.Recent.Complete(job.Key, job.Duration, job.DescribeFailure());
         if (isApplied && job.Change.Rows is not null) job.After!.Value.Rows!.Overlay!.OnApplied();
 
@@ -358,6 +360,7 @@ internal sealed class CommandSequencer
 
     private void Settle(Activation activation, bool isApplied)
     {
+        _broadcasts.OnSettled(activation, isApplied);
         if (--activation.Unsettled == 0) activation.ChangesTimers = false;
         if (!isApplied) activation.MustSettle = activation.IsSpoiled = true;
         if (!activation.IsEvicted) Pump(activation);
@@ -435,6 +438,7 @@ internal sealed class CommandSequencer
         if (job.IsIdleTick)
         {
             ActivationTimer.OnApplied(job);
+            _broadcasts.OnIdleTick(job);
             Drain.OnLeft(job);
             return;
         }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -29,6 +30,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
 
     public ActorFilters Filters { get; init; } = ActorFilters.None;
+
+    /// <summary>Null if the client belongs to no process.</summary>
+    public BroadcastPort? Broadcasts { get; init; }
 
     /// <summary>The slot of all actors that this client is used for; null if the catalog knows their slots.</summary>
     public int? Located { get; init; }
@@ -142,6 +146,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             HotReload = catalog.HotReload,
         };
     }
+
+    public IBroadcast<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => new Broadcast<TMessage>(this, Broadcasts, name, IsInjected);
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)
     {

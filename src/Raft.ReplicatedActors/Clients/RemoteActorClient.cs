@@ -7,6 +7,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -51,6 +52,9 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
     public required IRaftCodec Codec { get; init; }
 
     public required ActorFilters Filters { get; init; }
+
+    /// <summary>It starts an actor, which a client without broadcasts does not need.</summary>
+    public required Lazy<BroadcastPort> Broadcasts { get; init; }
 
     /// <summary>It has no kinds, and serves to write and read values.</summary>
     public ActorCatalog Catalog => field ??= new ActorCatalog([], Codec, groups: 0, version: 0);
@@ -120,6 +124,9 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
                 NeedsMigration = true,
             });
     }
+
+    public IBroadcast<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => new Broadcast<TMessage>(this, Broadcasts.Value, name, isInjected: true);
 
     public Task RaiseVersionAsync(CancellationToken cancellationToken) => throw new NotSupportedException(
         "A client does not know the version of the nodes' program. Call RaiseVersionAsync in the process of a node.");

@@ -6,9 +6,12 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Storage;
@@ -85,6 +88,16 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
         Workflows.Publish(ProcessMetrics.Of(system), own.Settings.NodeId.Value);
         system.ActorOf(Props.Create(() => new CallReporter(calls, count, activity)), CallReporter.NameOf(actors.Name));
         own.Inspection.Limits.GaugesOf(own.Self).Add(watches, () => [watches.Limit]);
+    }
+
+    public BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters)
+    {
+        var own = replicas.Permanent;
+        var port = new BroadcastRelay(
+            system, actors.Name, own.Inspection.Nodes, own.Settings.NodeId, own.Settings.Client.RequestTimeout,
+            hub => new BroadcastPort(hub, codec, filters) { OnFailure = OnHandlerFailed }).Port;
+        own.Inspection.Limits.GaugesOf(own.Self).Add(port, () => port.Hub.Limits);
+        return port;
     }
 
     public Task<IReadOnlyList<ProcessCalls>> AskProcessesAsync(CancellationToken cancellationToken) =>

@@ -8,6 +8,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 
@@ -53,10 +54,16 @@ internal sealed class ConnectedActors : IExtension
         }
 
         RemoteActorClient? client = null;
-        client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
+        var filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>, () => client!);
+        var first = SettingsOf($"{name}-0");
+        BroadcastPort OpenBroadcasts() => new BroadcastRelay(
+            system, name, new GroupNodes(system, new GroupId($"{name}-0"), directory, new OwnCluster()), self: null,
+            first.RequestTimeout, hub => new BroadcastPort(hub, client!.Catalog.Codec, filters)).Port;
+        client = new RemoteActorClient(name, ClientOf, first, () => system.Scheduler.HighResMonotonicClock)
         {
             Codec = service.Codec,
-            Filters = new ActorFilters(ServiceRuntime.ServicesOf(system).GetServices<IActorFilter>, () => client!),
+            Filters = filters,
+            Broadcasts = new(OpenBroadcasts),
         };
         system.RegisterOnTermination(client.Dispose);
         return client;

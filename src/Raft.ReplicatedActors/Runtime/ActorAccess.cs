@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 
@@ -28,11 +30,13 @@ internal sealed class ActorAccess
             Heap = actors.Heap,
         };
         Meter = new CallMeter(actors.Catalog, Names, settings.NodeId.Value, () => process.Now);
+        var filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>(), () => Client!.OfHandlers);
         Client = new ActorClient(actors.Catalog, Router, Meter, actors.Count)
         {
             Watches = ActorWatches.For(settings.Client, () => process.Now, process.PauseAsync),
             IsStarting = () => process.Uptime < actors.StartTimeout,
-            Filters = new ActorFilters(() => process.Services.GetServices<IActorFilter>(), () => Client!.OfHandlers),
+            Filters = filters,
+            Broadcasts = process.OpenBroadcasts(actors.Catalog.Codec, filters),
         };
     }
 
@@ -60,4 +64,7 @@ internal interface ICallerEnvironment
     IServiceProvider Services { get; }
 
     Task PauseAsync(TimeSpan time, CancellationToken cancellationToken);
+
+    /// <summary>Connects the process to the broadcasts of the others.</summary>
+    BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters);
 }

@@ -126,6 +126,7 @@ internal sealed class ActorRuntime : ISetHost
             Runner = _process.Runner,
             NotesAttempts = true,
             Report = report => _process.Run(() => Client.ReportAsync(number, report)),
+            Broadcast = message => Client.Broadcasts!.Hub.Send(message),
             Log = log,
             Name = name,
             Activity = _activity,

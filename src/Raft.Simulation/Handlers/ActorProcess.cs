@@ -4,9 +4,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Runtime;
 using Raft.ReplicatedActors.Search;
@@ -114,6 +117,9 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IDisposable
 
     public void Publish(CallMeter calls, ActorWatches watches, Func<ActivityQuestion, Task<ProcessActivity>> activity) =>
         _meter = calls;
+
+    public BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters) =>
+        new(_workload.Broadcasts.Hub, codec, filters) { WaitAsync = WaitAsync, OnFailure = OnHandlerFailed };
 
     /// <summary>No simulated operator asks, and an answer would come through the thread pool.</summary>
     public IEnumerable<Task<ProcessActivity?>> AskActivity(ActivityQuestion question, CancellationToken cancellationToken) => [];

@@ -58,6 +58,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         }
     }
 
+    public SimulatedBroadcasts Broadcasts => field ??= new();
+
     protected SimulatedGroup Group { get; private set; } = null!;
 
     protected ActorCatalog Catalog { get; private set; } = program.Catalogs.For(groups: 1);

@@ -3,7 +3,9 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
@@ -178,6 +180,12 @@ internal sealed class TestRun : ICallerEnvironment, IDisposable
         foreach (var (_, met) in lost) met.SetException(new OutcomeUnknownException("The test has lost the caller."));
         await AdvanceAsync(TimeSpan.Zero).ConfigureAwait(false);
     }
+
+    public BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters) => new(Workload.Broadcasts.Hub, codec, filters)
+    {
+        WaitAsync = task => WhenAsync(() => task.IsCompleted),
+        OnFailure = (failure, _) => _failures.Add(failure),
+    };
 
     public void Dispose()
     {

@@ -35,6 +35,8 @@ internal static class LimitNames
     public const string Members = "members";
     public const string ClientRequests = "client-requests";
     public const string Subscriptions = "subscriptions";
+    public const string BroadcastNames = "broadcast-names";
+    public const string BroadcastBytes = "broadcast-bytes";
     public const string Groups = "groups";
     public const string Processes = "processes";
     public const string Tokens = "tokens";

@@ -2,6 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Cycles;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Records;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
@@ -107,6 +108,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
             endPause();
         }
     }
+
+    public IBroadcast<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => new Broadcast<TMessage>(this, port: null, name, isInjected: false);
 
     public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
         throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");

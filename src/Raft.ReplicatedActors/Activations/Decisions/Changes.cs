@@ -44,7 +44,8 @@ internal static class Changes
         if (change.Events is { } events && job.Host.Group >= job.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
-        var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
+        var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) + (job.Broadcasts?.Count ?? 0)
+            || change.Fired.Length > 0;
         if (!change.IsDeleted) SetShape(job, change, shape);
         if (!change.IsDeleted) SetState(job, change, state, isRevised || change.HasShape);
         ShapeRecorder.Add(job, change, actions);
@@ -131,6 +132,7 @@ internal static class Changes
                 });
                 break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
+            case SendBroadcast: HeldBroadcasts.Add(job, written.Broadcast!); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
             case PublishEvent:
                 foreach (var message in written.ToSubscribers ?? [])

@@ -1,6 +1,7 @@
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Activations.Subscriptions;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -29,6 +30,9 @@ internal sealed class WrittenAction : RecordedAction
                 Command = new Call { Kind = job.Call.Kind, Name = job.Call.Name, Type = TimerHandler.Name };
                 break;
             case StartTimer start: Command = Own(start.Message); break;
+            case SendBroadcast { MessageType: var type } send:
+                Broadcast = MessageType.Of(catalog.Codec, type).Write(BroadcastKey.Of(type, send.Name), send.Message);
+                break;
             case PublishEvent { Event: var value }:
                 Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor));
                 ToSubscribers = Subscribers.MessagesOf(job, value);
@@ -52,6 +56,8 @@ internal sealed class WrittenAction : RecordedAction
 
     /// <summary>The command of a timer, or of a reminder with a date.</summary>
     public Call? Command { get; }
+
+    public BroadcastMessage? Broadcast { get; }
 
     /// <inheritdoc cref="ActivationTimer.Handler"/>
     public MessageHandler? TimerHandler { get; }

@@ -32,6 +32,9 @@ internal sealed record ActorHost
     /// <summary>Sends a command to the group, which may get lost. It does not block, and is called from any thread.</summary>
     public Action<ActorCommand> Report { get; init; } = _ => { };
 
+    /// <summary>Sends the message of a broadcast, without blocking.</summary>
+    public Action<BroadcastMessage> Broadcast { get; init; } = _ => { };
+
     public ILogger Log { get; init; } = NullLogger.Instance;
 
     /// <summary>The name of the group, for the log.</summary>

@@ -69,6 +69,9 @@ internal sealed class Transaction(ActorJob root, string? key)
     /// <summary>The calls that have started or stopped timers; none if the transaction has failed.</summary>
     public List<ActorJob> TimerJobs { get; } = [];
 
+    /// <summary>What the calls have broadcast; null for nothing.</summary>
+    public List<BroadcastMessage>? Broadcasts { get; private set; }
+
     /// <summary>It has each state before and after its change, and again while it is applied.</summary>
     private long MaxStateBytes => Math.Max(Decisions.Changes.Slack, 3 * root.Host.Heap.MaxValueBytes);
 
@@ -173,7 +176,8 @@ internal sealed class Transaction(ActorJob root, string? key)
         _made = _made.Push(job.Change);
         foreach (var receiver in MessageOrder.ReceiversAfterCommit(job)) _lanes = _lanes.Add((job.Key, receiver));
         if (job.ChangesTimers) TimerJobs.Add(job);
-        _bytes += job.Change.CalculateSize();
+        if (job.Broadcasts is { } messages) (Broadcasts ??= []).AddRange(messages);
+        _bytes += job.Change.CalculateSize() + job.BroadcastBytes;
         _failure ??= Decisions.Changes.ProblemOf(root, _bytes)?.Message;
         return job.Outcome;
     }

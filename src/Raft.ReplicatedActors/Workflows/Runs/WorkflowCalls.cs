@@ -40,6 +40,9 @@ internal sealed class WorkflowCalls(WorkflowRun run, ActorCatalog catalog) : IAc
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => throw run.Refuse($"lists actors: {InStep}");
 
+    public IBroadcast<TMessage> GetBroadcast<TMessage>(string name)
+        where TMessage : notnull => throw run.Refuse($"uses a broadcast: {InStep}");
+
     public Task RaiseVersionAsync(CancellationToken cancellationToken) => throw run.Refuse($"raises the version: {InStep}");
 
     private Task<HistoryEntry> CallAsync<TActor>(string name, object message, IdempotencyKey? key, ReadConsistency? consistency)

@@ -22,11 +22,13 @@ internal static class ReplicatedActorsArrows
         ("Events", [Arrows.Root, "Protocol", "Shapes"]),
         ("Kinds", [Arrows.Root, "Protocol", "Typed", "Collections", "Search", "States", "Shapes", "Indexes", "Events"]),
         ("Storage", [Arrows.Root, "Protocol", "Collections", "States", "Shapes", "Events", "Kinds"]),
-        ("Clients", [Arrows.Root, "Protocol", "Typed", "Requests", "Search", "States", "Shapes", "Events", "Kinds"]),
+        ("Broadcasts", [Arrows.Root, "Protocol", "Typed", "Requests", "States", "Shapes", "Kinds"]),
+        ("Clients",
+            [Arrows.Root, "Protocol", "Typed", "Requests", "Search", "States", "Shapes", "Events", "Kinds", "Broadcasts"]),
         ("Activations",
         [
             Arrows.Root, "Protocol", "Typed", "Requests", "Collections", "Search", "States", "Shapes", "Indexes", "Events",
-            "Kinds", "Storage", "Clients",
+            "Kinds", "Storage", "Clients", "Broadcasts",
         ]),
         ("Workflows",
         [
@@ -56,12 +58,12 @@ internal static class ReplicatedActorsArrows
         ("Runtime",
         [
             Arrows.Root, "Protocol", "Search", "Projections", "Shapes", "Events", "Kinds", "Storage", "Clients", "Activations",
-            "Machine", "Slots", "Workers", "Inspection", "Indexes",
+            "Machine", "Slots", "Workers", "Inspection", "Indexes", "Broadcasts",
         ]),
         ("Hosting",
         [
             Arrows.Root, "Protocol", "Projections", "Shapes", "Events", "Kinds", "Storage", "Clients", "Activations", "Slots",
-            "Workers", "Inspection", "Runtime", "Workflows",
+            "Workers", "Inspection", "Runtime", "Workflows", "Broadcasts",
         ]),
     ]);
 }
