@@ -49,6 +49,8 @@
           href: actors/subscriptions.md
         - name: Topics
           href: actors/topics.md
+        - name: Broadcasts
+          href: actors/broadcasts.md
         - name: Request context and filters
           href: actors/context.md
         - name: Test actors

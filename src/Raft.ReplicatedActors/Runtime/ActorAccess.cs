@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Kinds;
@@ -48,6 +50,7 @@ internal sealed class ActorAccess
             IsStarting = () => process.Uptime < actors.StartTimeout,
             Filters = filters,
             Workers = new StatelessWorkers(actors.Catalog.Workers, workers),
+            Broadcasts = process.OpenBroadcasts(actors.Catalog.Codec, filters),
         };
     }
 
@@ -77,4 +80,7 @@ internal interface ICallerEnvironment
     Debugging Debugging => Debugging.Never;
 
     Task PauseAsync(TimeSpan time, CancellationToken cancellationToken);
+
+    /// <summary>Connects the process to the broadcasts of the others.</summary>
+    BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters);
 }

@@ -3,7 +3,9 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Broadcasts;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Clients.Stateless;
 using Raft.ReplicatedActors.Inspection;
@@ -186,6 +188,12 @@ internal sealed class TestRun : ICallerEnvironment, IWorkerSimulation, IDisposab
     public Action BeginPause() => static () => { };
 
     public void OnHandlerFailed(Exception failure, string actor) => _failures.Add(failure);
+
+    public BroadcastPort OpenBroadcasts(IRaftCodec codec, ActorFilters filters) => new(Workload.Broadcasts.Hub, codec, filters)
+    {
+        WaitAsync = task => WhenAsync(() => task.IsCompleted),
+        OnFailure = (failure, _) => _failures.Add(failure),
+    };
 
     public void Dispose()
     {
