@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Benchmarks.Archives;
+using Raft.Benchmarks.Broadcasts;
 using Raft.Benchmarks.Calls;
 using Raft.Benchmarks.Counters;
 using Raft.Benchmarks.Etcd;
@@ -35,6 +36,8 @@ command.Add(CounterNodeCommand.Create());
 command.Add(CallsCommands.Calls());
 command.Add(CallsCommands.Transactions());
 command.Add(CallsNode.Create());
+command.Add(BroadcastCommand.Create());
+command.Add(BroadcastNode.Create());
 command.Add(WorkflowCommands.Rate());
 command.Add(WorkflowCommands.FanOut());
 command.Add(WorkflowCommands.Failover());
