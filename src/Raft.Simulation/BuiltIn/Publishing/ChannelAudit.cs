@@ -1,6 +1,5 @@
 using System.Buffers;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
