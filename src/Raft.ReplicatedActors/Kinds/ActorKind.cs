@@ -38,7 +38,7 @@ internal sealed class ActorKind
     /// <summary>The type of its events if it is a topic; otherwise null.</summary>
     public Type? TopicEvents { get; }
 
-    /// <summary>For a topic: the kinds whose actors subscribe by having its name, each from a version of the program on.</summary>
+    /// <summary>For a topic: the kinds that subscribe by having its name, each from a version of the program on.</summary>
     public IReadOnlyList<(ActorKind Kind, int Since)> ImplicitSubscribers { get; set; } = [];
 
     /// <summary>Whether the source generator has found the class, and the program has not added it itself.</summary>

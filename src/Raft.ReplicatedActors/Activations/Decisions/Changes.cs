@@ -156,7 +156,8 @@ internal static class Changes
 
     private static ByteString Sign(ActorJob job, ActorEffect sent, bool isToActor, bool isTraced = true)
     {
-        if (isTraced && job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
+        if (isTraced && job.Span is { } span && sent is { Call: null or { Reminder: "" } })
+            sent.Trace = Spans.ParentOf(span).Value;
         if (isToActor) (sent.Call!.Origin, sent.Call.Sender) = (job.Sequencer.Source, job.Key);
         return sent.ToByteString();
     }
