@@ -1,3 +1,5 @@
+using Raft.Actors.Clients;
+
 namespace Raft.ReplicatedActors.Broadcasts;
 
 #pragma warning disable CA2213 // The source of the token has no timer, and an enumeration may use it after the disposal.
@@ -21,10 +23,7 @@ internal sealed class BroadcastWatch<TMessage>(
 
     public long Lost => _reader is { } reader ? port.Hub.Feeds.LostBy(reader) : 0;
 
-    public Task StartAsync()
-    {
-        lock (_lock) return _started ??= BeginAsync();
-    }
+    public Task StartAsync() => StartAsync(isPatient: false);
 
     public async IAsyncEnumerator<TMessage> GetAsyncEnumerator(CancellationToken cancellationToken = default)
     {
@@ -32,7 +31,7 @@ internal sealed class BroadcastWatch<TMessage>(
             throw new InvalidOperationException("A watch of a broadcast has one reader: call WatchAsync for each.");
         using var end = this;
         using var cancellation = cancellationToken.Register(Dispose);
-        await StartAsync().ConfigureAwait(false);
+        await StartAsync(isPatient: true).ConfigureAwait(false);
         while (true)
         {
             if (port.Hub.Feeds.Take(_reader!, out var woken) is { } arrival) yield return type.Read(arrival, client);
@@ -55,26 +54,49 @@ internal sealed class BroadcastWatch<TMessage>(
         }
     }
 
-    private async Task BeginAsync()
+    /// <param name="isPatient">Whether it waits for a node, as the watch does when it has lost one.</param>
+    private Task StartAsync(bool isPatient)
     {
-        try
-        {
-            _registration = stop.Register(Dispose);
-            await port.PassAsync(key, message: null, _ended.Token).ConfigureAwait(false);
-            Task placed;
-            lock (_lock)
-            {
-                _ended.Token.ThrowIfCancellationRequested();
-                (_reader, placed) = port.Hub.Watch(key);
-            }
+        lock (_lock) return _started ??= BeginAsync(isPatient);
+    }
 
-            await placed.WaitAsync(_ended.Token).ConfigureAwait(false);
-        }
-        catch
+    private async Task BeginAsync(bool isPatient)
+    {
+        _registration = stop.Register(Dispose);
+        while (true)
         {
-            Dispose();
-            stop.ThrowIfCancellationRequested();
-            throw;
+            try
+            {
+                await PlaceAsync().ConfigureAwait(false);
+                return;
+            }
+            catch (RaftUnavailableException e) when (isPatient && ClientAsks.IsSilence(e))
+            {
+                // The attempt has waited for the time of a request, so the next needs no pause.
+                lock (_lock)
+                {
+                    if (_reader is { } reader) port.Hub.Unwatch(reader);
+                }
+            }
+            catch
+            {
+                Dispose();
+                stop.ThrowIfCancellationRequested();
+                throw;
+            }
         }
+    }
+
+    private async Task PlaceAsync()
+    {
+        await port.PassAsync(key, message: null, _ended.Token).ConfigureAwait(false);
+        Task placed;
+        lock (_lock)
+        {
+            _ended.Token.ThrowIfCancellationRequested();
+            (_reader, placed) = port.Hub.Watch(key);
+        }
+
+        await placed.WaitAsync(_ended.Token).ConfigureAwait(false);
     }
 }

@@ -80,8 +80,11 @@ internal sealed class ClientAsks(ulong client, TimeSpan timeout)
         _sent.Clear();
     }
 
+    /// <summary>Whether the time of a request has passed. An outgoing filter may throw the same class at once.</summary>
+    public static bool IsSilence(RaftUnavailableException e) => e.Message.Contains(NoNode, StringComparison.Ordinal);
+
     private static RaftClientException Unanswered(Pending pending) => pending.Ask.Message is null
-        ? new RaftUnavailableException("The node has not answered for the watch of a broadcast.")
+        ? new RaftUnavailableException(NoNode)
         : new OutcomeUnknownException("The node has not answered, so watchers may or may not get the broadcast's message.");
 
     private TaskCompletionSource<BroadcastAnswer> End(Pending pending)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
 using Raft.Hosting.Tests.Hosts;
 using static Raft.Hosting.Tests.Broadcasts.Watches;
@@ -50,6 +51,17 @@ public sealed class BroadcastHostTests : IAsyncLifetime, IDisposable
         await Task.WhenAll(nodes.Select(node => node.Actors.Get<ISpeaker>("a").Count())).WaitAsync(Patience);
 
         await AllHearAllAsync([.. nodes, client]);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task An_enumeration_waits_for_a_node_where_an_explicit_start_gives_up()
+    {
+        var client = await StartAsync(isNode: false, $"Contacts={Members(1)}", "Client:RequestTimeout=2s");
+        var heard = Listen(client.Actors.GetBroadcast<Said>("lasting").WatchAsync());
+
+        await Assert.ThrowsAsync<RaftUnavailableException>(() => client.Actors.StartedAsync<Said>("other"));
+
+        await ReachesAsync(heard, await NodeAsync(1, of: 1), "at last");
     }
 
     [Fact]
