@@ -365,6 +365,8 @@ internal interface IHandlerScope
 
     bool IsQuery { get; }
 
+    bool IsInTransaction { get; }
+
     /// <summary>Whether <c>OnActivateAsync</c> is running.</summary>
     bool IsActivating { get; }
 

@@ -18,13 +18,31 @@ internal abstract class RunningWorker
     public abstract bool IsEnded { get; }
 
     /// <summary>The calling code waits for an actor or a worker, until it disposes of the result.</summary>
-    /// <exception cref="OperationCanceledException">It belongs to a worker that has exceeded its time.</exception>
+    /// <inheritdoc cref="RequireCaller" path="/exception"/>
     public static Wait BeginWait()
     {
         var running = Current;
+        running?.RequireCaller();
         running?.OnWaitBegun();
         return new Wait(running);
     }
+
+    /// <summary>The calling code is about to wait for what may never come, or may need the worker's own pool.</summary>
+    /// <param name="what">That, for the error.</param>
+    /// <exception cref="ActorDefinitionException">It belongs to a worker.</exception>
+    public static void RequireNone(string what)
+    {
+        if (Current is { } running)
+            throw new ActorDefinitionException(
+                $"The stateless worker {running.Class} can't {what}: leave that to its caller, or to a BackgroundService.");
+    }
+
+    /// <summary>The calling code is about to do something on behalf of the worker's caller.</summary>
+    /// <exception cref="OperationCanceledException">The worker has exceeded its time.</exception>
+    /// <exception cref="InvalidOperationException">The worker has returned, or its handler has.</exception>
+    public abstract void RequireCaller();
+
+    protected abstract string Class { get; }
 
     protected abstract void OnWaitBegun();
 

@@ -13,6 +13,7 @@ public abstract class StatelessWorker
 {
     private string? _name;
     private IActorClient? _actors;
+    private bool _isInPool;
 
     /// <summary>The worker's key, as text. A unit test can set it.</summary>
     /// <exception cref="InvalidOperationException">The constructor is running, or a unit test has not set it.</exception>
@@ -23,14 +24,18 @@ public abstract class StatelessWorker
     }
 
     /// <summary>Gets actors and other workers, for whoever is calling. A unit test sets it to a fake.</summary>
-    /// <inheritdoc cref="Name" path="/exception"/>
+    /// <exception cref="InvalidOperationException">No call is running, or a unit test has not set it.</exception>
     public IActorClient Actors
     {
-        get => _actors ?? throw Lacks(nameof(Actors));
+        get => _isInPool && RunningWorker.Current is null
+            ? throw new InvalidOperationException(
+                $"{GetType().Name} has its Actors only during a call. Its object can end at any time, so keep what must not be "
+                + "lost in an actor.")
+            : _actors ?? throw Lacks(nameof(Actors));
         init => _actors = value;
     }
 
-    internal void Attach(string name, IActorClient actors) => (_name, _actors) = (name, actors);
+    internal void Attach(string name, IActorClient actors) => (_name, _actors, _isInPool) = (name, actors, true);
 
     private InvalidOperationException Lacks(string member) =>
         new($"{GetType().Name} gets its {member} after its constructor: use it in a method, or set it in a unit test.");

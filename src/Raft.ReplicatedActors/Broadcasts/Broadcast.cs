@@ -21,6 +21,7 @@ internal sealed class Broadcast<TMessage>(IActorClient client, BroadcastPort? po
     public Task SendAsync(TMessage message, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(message);
+        RunningWorker.Current?.RequireCaller();
         if (Caller() is not { } handler) return Port.PassAsync(_key, Type.Write(_key, message), cancellationToken);
         if (isInjected)
             throw new ActorDefinitionException(
@@ -30,10 +31,14 @@ internal sealed class Broadcast<TMessage>(IActorClient client, BroadcastPort? po
         return Task.CompletedTask;
     }
 
-    public IBroadcastWatch<TMessage> WatchAsync(CancellationToken cancellationToken) => Caller() is { } handler
-        ? throw new ActorDefinitionException(
-            $"{handler.ActorClass.Name}.{handler.Signature} can't watch a broadcast: let the sender call the actor.")
-        : new BroadcastWatch<TMessage>(Port, Type, _key, client, cancellationToken);
+    public IBroadcastWatch<TMessage> WatchAsync(CancellationToken cancellationToken)
+    {
+        RunningWorker.RequireNone("watch a broadcast");
+        if (Caller() is { } handler)
+            throw new ActorDefinitionException(
+                $"{handler.ActorClass.Name}.{handler.Signature} can't watch a broadcast: let the sender call the actor.");
+        return new BroadcastWatch<TMessage>(Port, Type, _key, client, cancellationToken);
+    }
 
     /// <summary>Returns the handler that uses the client; null if there is none.</summary>
     private IHandlerScope? Caller() => SynchronizationContext.Current is IReplayedCode code

@@ -280,7 +280,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     {
         if (catalog.FindWorker(Callee<TActor>.Type) is { } worker)
             return await Workers!.CallAsync<T>(worker, name, message, key, new(this), cancellationToken)
-                .ConfigureAwait(InHandler);
+                .ConfigureAwait(InHandler || Workers.IsSimulated);
         using var wait = RunningWorker.BeginWait();
         try
         {
@@ -497,6 +497,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var ask = FilteredReads.Watching(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, name, AskingFor<TActor>(name));
         return (query, stop) =>
         {
+            RunningWorker.RequireNone("watch an actor");
             Handler?.RequireNoTransaction("a watch", "watch outside of it, or have it ask the actor with ReadAsync");
             return ask(query, stop);
         };

@@ -105,6 +105,8 @@ internal abstract class HandlerJob(
     /// <summary>What a call joins. Whether an object is new must not matter, so an activation joins no transaction.</summary>
     public Transaction? Joined => IsActivating ? null : Transaction;
 
+    public bool IsInTransaction => Joined is not null;
+
     /// <summary>The version of the group.</summary>
     public int Version { get; set; }
 

@@ -86,7 +86,7 @@ internal sealed class KeyPools(WorkerKind kind, WorkerHost host)
             var isInTime = call.Phase == WorkerPhase.Running;
             if (call.Instance is { } instance)
             {
-                if (isInTime && !call.IsExtra && !_isStopped) call.Pool.Keep(instance);
+                if (isInTime && !call.IsExtra && !call.IsSpoiled && !_isStopped) call.Pool.Keep(instance);
                 else host.End(instance);
             }
 

@@ -12,6 +12,9 @@ internal sealed class StatelessWorkers(WorkerKinds kinds, WorkerHost host) : IDi
     private readonly Dictionary<WorkerKind, KeyPools> _pools =
         kinds.All.ToDictionary(kind => kind, kind => new KeyPools(kind, host));
 
+    /// <summary>Whether callers must stay on the thread of a simulation.</summary>
+    public bool IsSimulated => host.Simulation is not null;
+
     /// <summary>Calls a worker, and waits for its result.</summary>
     /// <param name="kind">Its class.</param>
     /// <param name="name">Its key.</param>

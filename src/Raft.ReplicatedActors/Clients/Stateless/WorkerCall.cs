@@ -57,6 +57,9 @@ internal abstract class WorkerCall : RunningWorker
     /// <summary>Whether it runs beyond the pool's limit, with an object that ends with it.</summary>
     public bool IsExtra { get; set; }
 
+    /// <summary>Whether its object may hold what a failure or an undone transaction has left, so that it ends with it.</summary>
+    public bool IsSpoiled { get; protected set; }
+
     /// <summary>Its unanswered calls of actors and workers.</summary>
     public int Waits { get; set; }
 
@@ -66,10 +69,25 @@ internal abstract class WorkerCall : RunningWorker
     /// <summary>Tells the caller and the worker that the time is up.</summary>
     public abstract void TimeOut();
 
-    protected override void OnWaitBegun()
+    protected override string Class => Pools.Kind.Name;
+
+    public override void RequireCaller()
     {
         if (Phase == WorkerPhase.Abandoned)
-            throw new OperationCanceledException($"{Pools.Kind.Name} has exceeded its time, so it can't call actors.");
+            throw new OperationCanceledException($"{Class} has exceeded its time, so it can't call actors.");
+        if (Phase == WorkerPhase.Ended)
+            throw new InvalidOperationException(
+                $"The stateless worker {Class} has returned, so work that it has left running can't call actors: await that "
+                + "work, or leave it to a BackgroundService.");
+        if (Handler is { IsEnded: true } ended)
+            throw new InvalidOperationException(
+                $"{ended.ActorClass.Name}.{ended.Signature} has ended, so its stateless worker {Class} can't call actors: await "
+                + "the worker in it.");
+    }
+
+    protected override void OnWaitBegun()
+    {
+        if (Handler is { IsInTransaction: true }) IsSpoiled = true;
         Pools.CountWait(this, 1);
     }
 
@@ -97,6 +115,7 @@ internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMet
 {
     private readonly TaskCompletionSource<TResult> _answer = new();
     private readonly CancellationTokenSource? _cancellation = method.TakesToken ? new() : null;
+    private bool _hasBegun;
 
     public WorkerMethod Method => method;
 
@@ -162,6 +181,7 @@ internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMet
         {
             // The user's code may throw anything.
             failure = FailureOf(e);
+            IsSpoiled |= _hasBegun;
         }
 
         Host.Meter.EndSpan(span, failure);
@@ -170,7 +190,11 @@ internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMet
         else _answer.SetException(failure);
     }
 
-    private ValueTask<TResult> HandleAsync() => method.RunAsync(Instance!.Worker, message, _cancellation?.Token);
+    private ValueTask<TResult> HandleAsync()
+    {
+        _hasBegun = true;
+        return method.RunAsync(Instance!.Worker, message, _cancellation?.Token);
+    }
 
     private Task<TResult> FilterAsync() =>
         Host.Filters.IncomingAsync(Describe(message) with { Sender = Caller.Actor }, () => HandleAsync().AsTask());

@@ -114,6 +114,7 @@ internal sealed class WorkflowHandle<TWorkflow>(string id, IActorClient? client,
     {
         if (client is WorkflowCalls calls)
             throw calls.Run.Entered().Refuse($"waits for the result of {Name}: await RunAsync, which runs it as a child");
+        RunningWorker.RequireNone($"wait for {Name}");
         if (context is not null || RunningHandler.Current is { IsEnded: false })
             throw new ActorDefinitionException(
                 $"A handler can't wait for {Name}, which may take days or call this actor: use StartAsync, and let the workflow "

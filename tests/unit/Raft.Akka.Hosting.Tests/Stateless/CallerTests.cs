@@ -129,7 +129,78 @@ public sealed class CallerTests
 
     [Fact]
     public void A_workflow_calls_it_in_a_step() => _office.Simulated().Test(async test =>
-        Assert.Equal("step", await test.Actors.GetWorkflow<Errand>("a").RunAsync("step")));
+    {
+        _office.Job = async (own, what, _) => $"{what} {await own.Actors.Get<IPurse>("bob").Add(1)}";
+
+        Assert.Equal("step 1", await test.Actors.GetWorkflow<Errand>("a").RunAsync("step"));
+    });
+
+    [Theory]
+    [InlineData(false, "call")]
+    [InlineData(true, "call")]
+    [InlineData(true, "broadcast")]
+    public void Work_that_it_leaves_running_can_do_nothing_for_its_caller(bool isInHandler, string how) =>
+        _office.Simulated().Test(async test =>
+        {
+            Task? left = null;
+            _office.Job = (own, what, _) =>
+            {
+                left = ActLaterAsync(own, own.Actors.Get<IPurse>("bob"), own.Actors.GetBroadcast<Memo>("hall"));
+                return Task.FromResult(what);
+            };
+
+            await (isInHandler ? test.Actors.Get<IPurse>("ann").ConsultTogether("") : test.Actors.Get<IClerk>("a").Run(""));
+            await test.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+            var thrown = await Assert.ThrowsAsync<InvalidOperationException>(() => left!);
+            Assert.StartsWith("The stateless worker Clerk has returned", thrown.Message, StringComparison.Ordinal);
+            Assert.Equal([0], await ReadAsync(test.Actors, "bob"));
+
+            async Task ActLaterAsync(Clerk clerk, IPurse purse, IBroadcast<Memo> hall)
+            {
+                await clerk.Pause(TimeSpan.FromSeconds(1));
+                await (how == "call" ? purse.Add(1) : hall.SendAsync(new Memo("")));
+            }
+        });
+
+    [Fact]
+    public void It_calls_no_actor_once_its_handler_has_ended() => _office.Simulated().Test(async test =>
+    {
+        _office.Job = async (own, _, _) =>
+        {
+            await own.Pause(TimeSpan.FromSeconds(1), CancellationToken.None);
+            return $"{await own.Actors.Get<IPurse>("bob").Add(1)}";
+        };
+        _office.Act = (context, what) =>
+        {
+            _ = context.Get<IClerk>("a").Run(what);
+            return Task.FromResult(what);
+        };
+
+        await test.Actors.Get<IPurse>("ann").Act("");
+        await test.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+        Assert.Equal([0], await ReadAsync(test.Actors, "bob"));
+    });
+
+    [Theory]
+    [InlineData("wait for Errand 'a'")]
+    [InlineData("watch an actor")]
+    [InlineData("watch a broadcast")]
+    public void It_waits_for_no_workflow_and_watches_nothing(string what) => _office.Simulated().Test(async test =>
+    {
+        _office.Job = async (own, _, token) => what switch
+        {
+            "watch an actor" => $"{await own.Actors.Get<IPurse>("bob").WatchAsync<Memo>(null, token).FirstAsync(token)}",
+            "watch a broadcast" => $"{await own.Actors.GetBroadcast<Memo>("hall").WatchAsync(token).FirstAsync(token)}",
+            _ => await own.Actors.GetWorkflow<Errand>("a").RunAsync("step", token),
+        };
+
+        var thrown = await Assert.ThrowsAsync<ActorFailedException>(() => test.Actors.Get<IClerk>("a").Run(""));
+
+        Assert.StartsWith($"The stateless worker Clerk can't {what}:", thrown.Message, StringComparison.Ordinal);
+        Assert.Single(test.Failures);
+    });
 
     [Theory]
     [InlineData("own")]

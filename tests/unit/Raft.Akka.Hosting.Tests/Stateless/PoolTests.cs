@@ -55,6 +55,44 @@ public sealed class PoolTests
     });
 
     [Fact]
+    public void An_object_that_has_thrown_is_replaced() => _office.Simulated().Test(async test =>
+    {
+        _office.Job = (_, what, _) => throw new ActorRefusedException(what);
+        var clerk = test.Actors.Get<IClerk>("a");
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => clerk.Run("No."));
+
+        Assert.Equal((2, 1), (await clerk.Work(Second), _office.Disposed));
+    });
+
+    [Theory]
+    [InlineData(true, "read", true)]
+    [InlineData(true, "", false)]
+    [InlineData(false, "read", false)]
+    public void An_object_that_has_called_an_actor_in_a_transaction_is_replaced(bool isTransaction, string how, bool expected) =>
+        _office.Simulated().Test(async test =>
+        {
+            _office.Job = async (own, what, _) => what == "read" ? $"{await own.Actors.Get<IPurse>("bob").Read()}" : what;
+            var ann = test.Actors.Get<IPurse>("ann");
+
+            await (isTransaction ? ann.ConsultTogether(how) : ann.Consult(how));
+            await test.SettleAsync();
+
+            Assert.Equal(expected, _office.Disposed > 0);
+        });
+
+    [Fact]
+    public void An_object_has_no_actors_between_its_calls() => _office.Simulated().Test(async test =>
+    {
+        Clerk? kept = null;
+        _office.Job = (own, _, _) => Task.FromResult((kept = own).Name);
+
+        await test.Actors.Get<IClerk>("a").Run("");
+
+        Assert.Contains("only during a call", Assert.Throws<InvalidOperationException>(() => kept!.Actors).Message);
+    });
+
+    [Fact]
     public void The_key_that_was_used_longest_ago_makes_room() => _office.Simulated().Test(async test =>
     {
         for (var key = 0; key <= KeyPools.MaxIdleKeys; key++) await test.Actors.Get<IClerk>($"{key}").Run("");
