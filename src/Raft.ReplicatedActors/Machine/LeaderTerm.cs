@@ -74,9 +74,9 @@ internal sealed class LeaderTerm
         _sweeper.Begin();
     }
 
+    /// <summary>The decision is of this term, which begins after all earlier entries and ends before any later one.</summary>
     public void OnSettled(Decision decision, bool isApplied, ReadOnlyMemory<byte> answer = default)
     {
-        if (Sequencer.Term.Value != decision.Term) return;
         Sequencer.OnSettled(decision.Number, isApplied, answer);
         Indexes.OnSettled(decision.Number);
         if (decision.Sweep is null) _sweeper.Review();

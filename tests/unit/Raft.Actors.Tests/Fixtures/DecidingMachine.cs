@@ -22,6 +22,9 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
     /// <summary>The calls about deciding so far.</summary>
     public IReadOnlyList<string> Calls => [.. _calls];
 
+    /// <summary>What it had applied when its last term ended; null if none has.</summary>
+    public IReadOnlyList<string>? AppliedAtEnd { get; private set; }
+
     public IStateMachineTurns Turns { get; private set; } = null!;
 
     public IDecidingLeader Leader { get; private set; } = null!;
@@ -50,7 +53,11 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
 
     public void OnReadersChanged() => _calls.Enqueue($"format {Leader.Members.Format}");
 
-    public void EndTerm() => _calls.Enqueue("end");
+    public void EndTerm()
+    {
+        AppliedAtEnd = texts.Applied;
+        _calls.Enqueue("end");
+    }
 
     public void Decide(IPendingCommand command)
     {

@@ -6,6 +6,7 @@ using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
+using Raft.Actors.Stores;
 using Raft.Actors.Watching;
 using Xunit;
 
@@ -121,8 +122,11 @@ public abstract partial class RaftScenario
         _supervisor = Sys.ActorOf(RaftNodeSupervisor.Props(
             checkedSettings,
             current => Props.Create(() => new RaftNode(
-                current, peers, NewMachine, changes, random, _telemetry, new(HeapBudget.Ample), null))));
+                current, peers, NewMachine, changes, random, _telemetry, new(HeapBudget.Ample), Stores))));
     }
+
+    /// <summary>Where the node's state stores are; null if it can have none.</summary>
+    private protected virtual IStoreFolder? Stores => null;
 
     /// <summary>What the node knows of the releases of its peers; null if they run this one.</summary>
     private protected virtual PeerReleases? Releases => null;

@@ -26,7 +26,7 @@ internal sealed class FakeStore : IStoreFolder, IOrderedStore, IStoreView
 
     public TimeSpan ScrubPause => TimeSpan.FromDays(1);
 
-    public long Id => 1;
+    public long Id { get; private set; } = 1;
 
     public bool HasOldViews { get; set; }
 
@@ -47,7 +47,11 @@ internal sealed class FakeStore : IStoreFolder, IOrderedStore, IStoreView
 
     public IDisposable Join() => this;
 
-    public IOrderedStore Create(long id) => this;
+    public IOrderedStore Create(long id)
+    {
+        Id = id;
+        return this;
+    }
 
     public IOrderedStore? Open(long id) => null;
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -156,6 +157,35 @@ public sealed class TransactionLockTests : WorkerTests
         Assert.All(commands, one => Now(one));
         Assert.Equal(("1", 6), (Now(transaction), CountOf("k/a") + CountOf("k/c")));
         Assert.Empty(Bank.Failures);
+    }
+
+    /// <summary>A call with an idempotency key is not withdrawn when its handler ends, so it is still in the queue.</summary>
+    [Fact]
+    public void One_that_gives_way_ends_the_deadlock_so_an_earlier_call_of_its_actor_is_not_refused()
+    {
+        var command = WorkAsync("k/b", async (_, context) =>
+        {
+            await Gate.Task;
+            return await AddAsync(context, "a");
+        });
+        var patience = new TaskCompletionSource();
+        var impatient = WorkAsync("k/a", async (_, context) =>
+        {
+            await Task.WhenAny(context.Get<Worker>("k/b").AskAsync(new Add(10), new IdempotencyKey("once")), patience.Task);
+            return "";
+        });
+        patience.SetResult();
+        Node.Run();
+        Now(impatient);
+        var transaction = MoveAsync("a", "b");
+
+        OpenGate();
+        Pass(TimeSpan.FromMilliseconds(50));
+        Pass(TimeSpan.FromMilliseconds(50));
+
+        Assert.Equal(("1", "a a"), (Now(command), string.Join(' ', _runs)));
+        Now(transaction);
+        Assert.Equal((2, 11), (CountOf("k/a"), CountOf("k/b")));
     }
 
     [Fact]

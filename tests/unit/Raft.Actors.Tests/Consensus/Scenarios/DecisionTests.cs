@@ -72,6 +72,22 @@ public sealed class DecisionTests : DecidingScenario
         Client.ExpectsNothing();
     }
 
+    /// <summary>Each leader numbers its decisions from 1, so it would take those of its successor for its own.</summary>
+    [Fact]
+    public void A_deposed_leader_stops_deciding_before_it_applies_an_entry_of_its_successor()
+    {
+        var term = EstablishedLeader();
+        Client.Proposes("own");
+        Idle();
+        N2.Accepts(term, match: 2);
+        Idle();
+
+        N3.Appends(term + 1, previous: (2, term), [Entry(3, term + 1, "NEXT")], commit: 3);
+
+        Assert.Equal(["2:OWN", "3:NEXT"], Applied);
+        Assert.Equal(["2:OWN"], Decider.AppliedAtEnd);
+    }
+
     [Fact]
     public void A_decision_that_reaches_the_leader_of_a_later_term_is_dropped()
     {
