@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Actor.Dsl;
 using Akka.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
@@ -53,6 +55,27 @@ public sealed class LeaderWorkTests() : PatientTestKit(Config.Empty)
 
         await running.WaitAsync(RemainingOrDefault);
         Assert.Equal(new Term(2), began);
+    }
+
+    [Fact]
+    public async Task Work_whose_lease_has_lapsed_begins_again_in_the_same_term()
+    {
+        var runs = new ConcurrentQueue<(Term Term, CancellationToken Leads)>();
+        LeadershipLease Lease() =>
+            !runs.TryPeek(out var first) ? new(new Term(1), Until: TimeSpan.FromMilliseconds(2))
+            : first.Leads.IsCancellationRequested ? new(new Term(1), Until: TimeSpan.FromHours(1))
+            : LeadershipLease.None;
+        var node = Sys.ActorOf(actor => actor.Receive<LeaseLeadership>((_, context) => context.Sender.Tell(Lease())));
+
+        await new LeaderWork(node, new HastyClock(TimeSpan.Zero), Interval, RemainingOrDefault).RunAsync(
+            (term, leads) =>
+            {
+                runs.Enqueue((term, leads));
+                return runs.Count == 1 ? Task.Delay(Timeout.Infinite, leads) : Task.CompletedTask;
+            },
+            CancellationToken.None).WaitAsync(RemainingOrDefault);
+
+        Assert.Equal([1, 1], runs.Select(run => run.Term.Value));
     }
 
     /// <summary>Starts at zero, and moves on whenever it is read.</summary>

@@ -10,6 +10,9 @@ public sealed class LeaderServiceTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
+    /// <summary>A sole node leads at once. With the usual lease, a pause of a busy machine would cancel its work.</summary>
+    private static readonly string[] LongLease = ["ElectionTimeoutMin=10m", "ElectionTimeoutMax=20m"];
+
     private readonly TempFolder _root = new();
 
     public void Dispose() => _root.Dispose();
@@ -59,7 +62,7 @@ public sealed class LeaderServiceTests : IDisposable
             Interlocked.Increment(ref ended);
         }
 
-        var builder = Service.Builder(_root, "Production", "LeaderWorkTimeout=1h");
+        var builder = Service.Builder(_root, "Production", [.. LongLease, "LeaderWorkTimeout=1h"]);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         builder.UseRaft(raft => raft.AddStateMachine<Seats>("seats"));
         IHostedService New(IServiceProvider all) =>
@@ -85,7 +88,7 @@ public sealed class LeaderServiceTests : IDisposable
 
     private Task<Service> StartAsync(Func<IRaftClient<Seats>, CancellationToken, Task> work)
     {
-        var builder = Service.Builder(_root, "Production", "LeaderWorkTimeout=1m");
+        var builder = Service.Builder(_root, "Production", [.. LongLease, "LeaderWorkTimeout=1m"]);
         builder.Services.AddHostedService(services =>
             new Invoices(services.GetRequiredService<RaftGroup>(), services.GetRequiredService<IRaftClient<Seats>>(), work));
         return Service.StartAsync(builder.UseRaft(raft => raft.AddStateMachine<Seats>("seats")).Build());

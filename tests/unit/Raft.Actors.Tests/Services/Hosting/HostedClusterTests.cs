@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
@@ -41,46 +41,47 @@ public sealed class HostedClusterTests : IAsyncLifetime
         foreach (var host in _hosts) Cluster.Get(SystemOf(host)).Join(first);
         await ClientOf(_hosts[0]).ProposeAsync(TextMachine.Bytes("apple")).WaitAsync(TestHost.Patience);
 
-        var (leader, others) = await LeaderAsync();
-        var health = await TestHost.HealthOf(leader, "raft.");
-        Assert.All(health.Values, check => Assert.Equal(HealthStatus.Healthy, check.Status));
-        Assert.Contains("Leader", health["raft.orders.ready"].Description, StringComparison.Ordinal);
-
-        var roles = new RecordingRef("roles");
-        SystemOf(leader).EventStream.Subscribe(roles, typeof(RoleChanged));
+        var roles = _hosts.ToDictionary(host => host, _ => new RecordingRef("roles"));
+        foreach (var (host, recorder) in roles) SystemOf(host).EventStream.Subscribe(recorder, typeof(RoleChanged));
+        var (leader, others) = await HealthyLeaderAsync();
         await leader.StopAsync().WaitAsync(TestHost.Patience);
 
-        Assert.Contains(roles.Received, change => change is RoleChanged { Role: RaftRole.Follower });
+        Assert.Contains(
+            roles[leader].Received.Cast<RoleChanged>().Reverse().TakeWhile(change => change.Role != RaftRole.Leader),
+            change => change.Role == RaftRole.Follower);
         await ClientOf(others[0]).ProposeAsync(TextMachine.Bytes("pear")).WaitAsync(TestHost.Patience);
         var answer = await ClientOf(others[1]).QueryAsync(default).WaitAsync(TestHost.Patience);
         Assert.Contains(":apple", TextMachine.Text(answer.Answer), StringComparison.Ordinal);
         Assert.Contains(":pear", TextMachine.Text(answer.Answer), StringComparison.Ordinal);
     }
 
+    /// <summary>On a busy machine a lease can lapse, so before the stop the work may begin several times.</summary>
     [Fact]
     public async Task Work_of_the_leader_ends_when_its_host_stops_and_begins_at_the_next_leader()
     {
         var first = Cluster.Get(SystemOf(_hosts[0])).SelfAddress;
         foreach (var host in _hosts) Cluster.Get(SystemOf(host)).Join(first);
-        var begun = Channel.CreateUnbounded<(IHost Host, Term Term, CancellationToken Leads)>();
+        var runs = new ConcurrentQueue<Run>();
         using var stop = new CancellationTokenSource();
         var work = _hosts.Select(host => host.Services.GetRequiredService<RaftGroup>().RunAsLeaderAsync(
             async (term, leads) =>
             {
-                begun.Writer.TryWrite((host, term, leads));
+                runs.Enqueue(new Run(host, term, leads));
                 await Task.Delay(Timeout.Infinite, leads);
             },
             stop.Token)).ToArray();
+        async Task<Run> FindAsync(Func<Run, bool> fits) =>
+            (await Eventually.GetAsync(() => Task.FromResult(runs.FirstOrDefault(fits)), run => run is not null))!;
 
-        var (leader, term, leads) = await begun.Reader.ReadAsync().AsTask().WaitAsync(TestHost.Patience);
+        var leader = (await FindAsync(run => !run.Leads.IsCancellationRequested)).Host;
         await leader.StopAsync().WaitAsync(TestHost.Patience);
-        var next = await begun.Reader.ReadAsync().AsTask().WaitAsync(TestHost.Patience);
 
-        Assert.True(leads.IsCancellationRequested);
-        Assert.NotEqual(leader, next.Host);
-        Assert.True(next.Term > term);
+        var ended = runs.Where(run => run.Host == leader).ToArray();
+        Assert.All(ended, run => Assert.True(run.Leads.IsCancellationRequested));
+        Assert.NotEqual(leader, (await FindAsync(run => run.Term > ended[^1].Term)).Host);
         await stop.CancelAsync();
         foreach (var task in work) await Assert.ThrowsAnyAsync<OperationCanceledException>(() => task);
+        Assert.Equal(ended, runs.Where(run => run.Host == leader));
     }
 
     private static IHost Service(int number) => TestHost.Build(akka => akka
@@ -93,17 +94,21 @@ public sealed class HostedClusterTests : IAsyncLifetime
             options.AllowInMemoryJournal = true;
         }));
 
-    private async Task<(IHost Leader, IHost[] Others)> LeaderAsync()
+    /// <summary>On a busy machine an election may come at any time, so one look must show both role and health.</summary>
+    private async Task<(IHost Leader, IHost[] Others)> HealthyLeaderAsync()
     {
-        // On a busy machine an election may follow the first write.
-        var statuses = await Eventually.GetAsync(
-            () => Task.WhenAll(_hosts.Select(h => h.Services.GetRequiredService<RaftGroup>().GetStatusAsync(TestHost.Patience))),
-            all => all.Count(s => s.Role == RaftRole.Leader) == 1);
-        var leader = Array.FindIndex(statuses, s => s.Role == RaftRole.Leader);
+        static bool Leads(IReadOnlyDictionary<string, HealthReportEntry> health) =>
+            health.Values.All(check => check.Status == HealthStatus.Healthy)
+            && health["raft.orders.ready"].Description!.Contains("Leader", StringComparison.Ordinal);
+        var reports = await Eventually.GetAsync(
+            () => Task.WhenAll(_hosts.Select(host => TestHost.HealthOf(host, "raft."))), all => all.Count(Leads) == 1);
+        var leader = Array.FindIndex(reports, Leads);
         return (_hosts[leader], [.. _hosts.Where((_, i) => i != leader)]);
     }
 
     private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
 
     private static IRaftClient ClientOf(IHost host) => host.Services.GetRequiredKeyedService<IRaftClient>("orders");
+
+    private sealed record Run(IHost Host, Term Term, CancellationToken Leads);
 }
