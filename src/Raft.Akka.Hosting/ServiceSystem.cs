@@ -19,8 +19,9 @@ namespace Raft.Hosting;
 
 /// <summary>Gives an ActorSystem its node, journal and transport: a new one, or that of the application.</summary>
 /// <param name="settings">The service's settings.</param>
+/// <param name="port">Chooses the port of a sole node.</param>
 /// <param name="isOwn">Whether the ActorSystem exists only for Raft.</param>
-internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
+internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, bool isOwn)
 {
     private const string ShutdownHook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
 
@@ -36,7 +37,8 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             RaftLogger.AddTo(akka, provider);
             var settings = BuiltSettings.Of(provider);
             if (provider.GetRequiredService<IHostEnvironment>().IsDevelopment()) akka.AddSetup(DevelopmentData.In(settings.Data));
-            return new ServiceSystem(settings, isOwn: present is null).Configure(akka, raft);
+            return new ServiceSystem(settings, provider.GetRequiredService<SolePort>(), isOwn: present is null)
+                .Configure(akka, raft);
         }
 
         if (present is null)
@@ -50,6 +52,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
                 Configure((AkkaConfigurationBuilder)present.ImplementationFactory!(provider), provider));
         }
 
+        services.AddSingleton<SolePort>();
         services.AddHostedService(provider => new EarlyStart(provider, () => isConfigured));
     }
 
@@ -60,7 +63,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     private AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, RaftBuilder raft)
     {
         var given = akka.Configuration.GetOrElse(Config.Empty);
-        var node = settings.NodeIn(given);
+        var node = settings.NodeIn(given, port.Choose);
         akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
 
         // SIGTERM is left to the host. Akka.NET's own hook would stop the node while open requests still need it.
@@ -112,6 +115,9 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
     private void AddTransport(AkkaConfigurationBuilder akka)
     {
         akka.AddSetup(new CheckedPort());
+
+        // On Unix, Akka.NET's own transport would otherwise listen on the port of another node, and get some of its connections.
+        akka.AddHocon($"{TcpSettings.Section}.tcp-reuse-addr = off", HoconAddMode.Append);
         if (!settings.UsesTls || akka.Setups.OfType<TransportSetup>().Any()) return;
         var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{TcpSettings.Section}.hostname") ?? "";
         settings.RequireCertificatesFor(host);
@@ -171,6 +177,10 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             {
                 throw new RaftConfigurationException(
                     $"Raft can't listen for the other nodes. Free its address, or give it another one. {failed.Message}", failed);
+            }
+            finally
+            {
+                provider.GetRequiredService<SolePort>().Dispose();
             }
         }
     }

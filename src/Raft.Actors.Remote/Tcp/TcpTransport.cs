@@ -63,8 +63,7 @@ internal sealed class TcpTransport : Transport
         if (address.Equals(IPAddress.IPv6Any)) _server.DualMode = true;
         try
         {
-            if (!OperatingSystem.IsWindows())
-                _server.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+            // Bind takes over the port of a process that has ended. ReuseAddress would also share that of one that runs.
             _server.Bind(new IPEndPoint(address, _settings.Port));
             _server.Listen(_settings.Backlog);
         }

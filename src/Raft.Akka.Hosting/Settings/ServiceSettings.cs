@@ -55,7 +55,7 @@ internal sealed class ServiceSettings
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     /// <summary>The port that a sole node takes if it is free; 0 for any.</summary>
-    public int PreferredPort { get; private set; } = DefaultPort;
+    public int PreferredPort { get; set; } = DefaultPort;
 
     /// <summary>The name of the ActorSystem, which the certificates contain.</summary>
     public string Name { get; }
@@ -152,10 +152,11 @@ internal sealed class ServiceSettings
     /// Returns the node's id, and its keys. The id is null for a client, and for a replica that takes a free folder.
     /// </summary>
     /// <param name="given">What the application's <c>AddAkka</c> has set.</param>
+    /// <param name="choosePort">Returns the port of a sole node, given <see cref="PreferredPort"/>.</param>
     /// <exception cref="RaftConfigurationException">
     /// The application has a cluster, and nothing says who its nodes are.
     /// </exception>
-    public (string? Id, string Hocon) NodeIn(Config given)
+    public (string? Id, string Hocon) NodeIn(Config given, Func<int, int> choosePort)
     {
         var keys = _keys.ToDictionary(one => one.Key, object? (one) => one.Value);
         var (id, members) = (NodeId ?? NonEmpty(given, "raft.node-id"), Members.Select(member => member.ToString()).ToArray());
@@ -166,7 +167,7 @@ internal sealed class ServiceSettings
             if (given.HasPath("akka.remote.dot-netty.tcp.port") || given.HasPath("akka.cluster.seed-nodes"))
                 throw new RaftConfigurationException(
                     "AddAkka sets up remoting, so name the nodes: set Raft:NodeId, and Raft:Members or Raft:BootstrapExpect.");
-            members = [$"{id ??= FirstNode}=127.0.0.1:{Loopback.FreePort(PreferredPort).ToString(CultureInfo.InvariantCulture)}"];
+            members = [$"{id ??= FirstNode}=127.0.0.1:{choosePort(PreferredPort).ToString(CultureInfo.InvariantCulture)}"];
         }
 
         (keys["raft.node-id"], keys["raft.members"]) = (id, members.Length > 0 ? members : null);

@@ -138,7 +138,7 @@ public sealed class SettingsTests
     {
         var settings = Read("Placement=true Client:RequestTimeout=00:00:09 Actors:MaxStateBytes=1KiB Actors:KeepEventsFor=2h");
         var (keys, actors) =
-            (ConfigurationFactory.ParseString(settings.NodeIn(Config.Empty).Hocon), new ReplicatedActorsOptions());
+            (ConfigurationFactory.ParseString(settings.NodeIn(Config.Empty, port => port).Hocon), new ReplicatedActorsOptions());
         settings.ApplyTo(actors);
 
         Assert.Equal(("true", "00:00:09"), (keys.GetString("raft.placement"), keys.GetString("raft.client.request-timeout")));
