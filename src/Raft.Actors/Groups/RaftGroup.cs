@@ -187,6 +187,9 @@ public sealed class RaftGroup : IRaftGroup, IInspectedGroup
         _nodes.Cluster,
         SharedLinks.Of(_system).Clients.Via);
 
+    /// <inheritdoc cref="SharedLinks.AwaitedPeers"/>
+    internal IReadOnlyList<NodeId> AwaitedPeers() => SharedLinks.Of(_system).AwaitedPeers();
+
     /// <summary>
     /// Runs work only on the leader: waits until this process's node leads, and cancels the work before another node can lead.
     /// Then it waits until the node leads again. Returns when the work has returned while the node led. Work that throws is

@@ -117,6 +117,10 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
 
     private void Renew(NodeId peer, Link link, string why, int rest)
     {
+        link.Disassociate("no messages get through", _log);
+
+        // A peer that was never heard may still dial this node's former address. The doctor notices if that lasts.
+        if (!_peers.WasEverHeard(peer)) return;
         _log.Warning(
             "{Node} renews its connection to {Peer}, which is open although {Why} for {Silence} s. It waits at least {Rest} s "
             + "before it renews the connection again.",
@@ -125,7 +129,6 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
             why,
             _settings.SilentLinkTimeout.TotalSeconds,
             (rest * Interval).TotalSeconds);
-        link.Disassociate("no messages get through", _log);
         _peers.Renewed(peer, Context.System.Scheduler.MonotonicClock);
     }
 

@@ -19,7 +19,10 @@ internal sealed class PeerLinks
     }
 
     /// <summary>Whether a message from the node got through since the last call.</summary>
-    public bool HeardSinceLastCheck(NodeId node) => _isHeard.TryRemove(node, out _);
+    public bool HeardSinceLastCheck(NodeId node) => _isHeard.TryUpdate(node, newValue: false, comparisonValue: true);
+
+    /// <summary>Whether any message from the node got through since this process started.</summary>
+    public bool WasEverHeard(NodeId node) => _isHeard.ContainsKey(node);
 
     /// <summary>Starts counting renewals of the connection to a node.</summary>
     public void Watched(NodeId node) => _renewals.TryAdd(node, default);

@@ -20,6 +20,7 @@ internal sealed class SharedLinks : IExtension
 
     private readonly ExtendedActorSystem _system;
     private readonly OpenLinks _open;
+    private readonly Arrival _arrival;
     private readonly Lock _starting = new();
     private readonly ConcurrentDictionary<GroupId, LocalNode> _nodes = new();
     private readonly ConcurrentDictionary<(string Host, int Port), RpcBatcher> _processes = new();
@@ -27,10 +28,11 @@ internal sealed class SharedLinks : IExtension
 
     private volatile IActorRef[] _signalMonitors = [];
     private (IActorRef Actor, int MaxBatchBytes)? _monitor;
+    private (NodeId Self, TimeSpan At) _start;
 
     private SharedLinks(ExtendedActorSystem system)
     {
-        (_system, _open) = (system, OpenLinks.Of(system));
+        (_system, _open, _arrival) = (system, OpenLinks.Of(system), new Arrival(system.Provider.DefaultAddress.Host));
         Clients = new ClientLinks(system, process => _processes.GetValueOrDefault((process.Host ?? "", process.Port ?? 0)));
 
         // Akka.Remote draws this number for each ActorSystem, to tell a process from its predecessor at the same address.
@@ -55,6 +57,13 @@ internal sealed class SharedLinks : IExtension
     /// <summary>Returns whether a node has a known address.</summary>
     public bool IsKnown(NodeId node) => _nodes.Any(n => n.Value.Directory.Find(node) is not null);
 
+    /// <summary>Returns the nodes that have yet to find this process after its start.</summary>
+    public IReadOnlyList<NodeId> AwaitedPeers() => _arrival.Awaited(
+        _system.Scheduler.MonotonicClock - _start.At,
+        from peer in Known
+        where peer.Id != _start.Self && _open.Find(peer.Host, peer.Port) is not null && !Peers.WasEverHeard(peer.Id)
+        select peer.Id);
+
     /// <summary>The number of groups.</summary>
     public int Groups => _nodes.Count;
 
@@ -68,6 +77,7 @@ internal sealed class SharedLinks : IExtension
         lock (_starting)
         {
             if (_monitor is not null) return;
+            _start = (settings.NodeId, _system.Scheduler.MonotonicClock);
             var monitor = ActorProps.Create(() => new LinkMonitor(settings, this));
             _monitor = (_system.ActorOf(monitor.WithDispatcher(RaftDispatchers.Nodes), MonitorName), settings.MaxAppendBytes);
             var signals = ActorProps.Create(

@@ -27,10 +27,14 @@ internal sealed record CheckedGroup(
     /// <summary>The node whose effects may be stuck; null if none runs here.</summary>
     public RaftGroup? Node { get; init; }
 
+    /// <summary>Returns the nodes that have yet to find the process after its start.</summary>
+    public Func<IReadOnlyList<NodeId>> AwaitedPeers { get; init; } = () => [];
+
     /// <summary>Describes a node or a gateway.</summary>
     public static CheckedGroup Of(string name, IRaftGroup group) =>
         new(name, group.Self, timeout => group.GetStatusAsync(timeout), timeout => group.GetClusterAsync(timeout))
         {
             Node = group as RaftGroup,
+            AwaitedPeers = () => (group as RaftGroup)?.AwaitedPeers() ?? [],
         };
 }

@@ -14,6 +14,7 @@ internal sealed class GroupCondition(CheckedGroup group)
     private RaftGroupException? _failure;
     private IReadOnlyList<NodeView>? _views;
     private string? _stuckEffect;
+    private IReadOnlyList<NodeId> _awaitedPeers = [];
 
     public CheckedGroup Group => group;
 
@@ -33,6 +34,9 @@ internal sealed class GroupCondition(CheckedGroup group)
         && (_failure is NoAnswerException || _status is { LeaderId: not null } or { Backlog.HasJustStarted: true }
             || _views?.Any(view => view.Status is { LeaderId: not null } other && Expects(other)) == true);
 
+    /// <summary>Whether the replica serves, but could not yet form a majority with each of the others.</summary>
+    public bool AwaitsPeers => _awaitedPeers.Count > 0;
+
     /// <summary>What is wrong, as sentences; null if nothing is.</summary>
     public string? Trouble => _status switch
     {
@@ -40,6 +44,8 @@ internal sealed class GroupCondition(CheckedGroup group)
         { LeaderId: null } when _views is null => $"{_status.NodeId} knows no leader in term {_status.Term}.",
         _ when !Serves => string.Join(' ', Readiness.Reasons(_status, _views ?? [])),
         { WhyReadOnly: { } why } => $"{_status.NodeId} serves reads and accepts no writes: {why}.",
+        _ when AwaitsPeers => $"{_status.NodeId} has just started, and waits to hear from {string.Join(", ", _awaitedPeers)}. "
+            + "A DNS cache may still have its former address.",
         _ => _status.DivergenceAlarm ?? _stuckEffect,
     };
 
@@ -64,6 +70,7 @@ internal sealed class GroupCondition(CheckedGroup group)
             _failure = e;
         }
 
+        if (Serves) _awaitedPeers = group.AwaitedPeers();
         if (Serves && group.Node is { } node) _stuckEffect = await FindStuckEffectAsync(node, timeout).ConfigureAwait(false);
     }
 

@@ -4,8 +4,8 @@ namespace Raft.Actors.Hosting;
 
 /// <summary>
 /// Decides whether a process should get requests, and whether the next one may be stopped. It is ready if nothing is wrong with
-/// itself, the replicas with which it started have caught up, and some group serves. Any other group that does not serve only
-/// degrades it, because the other processes would do no better. Thread-safe.
+/// itself, the replicas with which it started have caught up, its peers have found it, and some group serves. Any other group
+/// that does not serve only degrades it, because the other processes would do no better. Thread-safe.
 /// </summary>
 /// <param name="list">Returns the groups.</param>
 /// <param name="isComplete">Returns whether the process has found all its replicas; null if it has from the start.</param>
@@ -55,6 +55,7 @@ internal sealed class ProcessReadiness(
         var hasProgramGroups = groups.Any(group => group.IsOfProgram);
         var serves = all.Any(one => one.Serves && !(hasProgramGroups && one.Group.IsSystem));
         var failing = all.Where(one => one.IsFaulty || (serves ? one.IsCatchingUp && IsAwaited(one) : !one.Serves)).ToHashSet();
+        if (_awaited is null) failing.UnionWith(own.Where(one => one.AwaitsPeers));
         if (_awaited is null && failing.Count == 0 && isComplete is not null && !await isComplete(groups).ConfigureAwait(false))
             return new Verdict(all, failing, IsStarting: true);
         if (_awaited is not null || failing.Count == 0)

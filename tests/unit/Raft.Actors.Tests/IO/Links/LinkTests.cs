@@ -59,6 +59,7 @@ public sealed class LinkTests : IAsyncLifetime
         telemetry.ObserveLinks(() => links.Counts);
         using var told = new Measurements(metrics.Meter);
         var warnings = Warnings(_one);
+        links.Heard(new NodeId("n2"));
 
         Keep("n1", _one);
         Keep("n2", _two);
@@ -68,6 +69,20 @@ public sealed class LinkTests : IAsyncLifetime
         Assert.Equal([$"{links.RenewalsOf(new NodeId("n2")).Count} raft.peer=n2"], told.Now("raft.link.renewals"));
         var warning = await warnings.ReadAsync().AsTask().WaitAsync(Patience);
         Assert.StartsWith("n1 renews its connection to n2, which is open although", warning, StringComparison.Ordinal);
+    }
+
+    /// <summary>To a restarted node, a peer whose DNS cache has its former address looks the same.</summary>
+    [Fact]
+    public async Task A_renewal_for_a_peer_that_was_never_heard_is_not_reported_to_the_doctor()
+    {
+        await DeafenAsync(Passive);
+        var renewed = Events<DisassociatedEvent>(_one, e => !e.IsInbound);
+
+        Keep("n1", _one);
+
+        await renewed.ReadAsync().AsTask().WaitAsync(Patience);
+        await _one.ActorSelection("/user/raft.links").ResolveOne(Patience);
+        Assert.Equal(0, SharedLinks.Of(_one).Peers.RenewalsOf(new NodeId("n2")).Count);
     }
 
     /// <summary>

@@ -39,6 +39,7 @@ public sealed class ProcessReadinessTests
     [InlineData("serves, misses its leader", Unhealthy)]
     [InlineData("serves, halted", Unhealthy)]
     [InlineData("read-only", Unhealthy)]
+    [InlineData("unknown to a peer", Unhealthy)]
     public async Task A_process_that_starts_is(string groups, HealthStatus status) =>
         Assert.Equal(status, (await CheckAsync(groups)).Status);
 
@@ -82,6 +83,7 @@ public sealed class ProcessReadinessTests
         "just started" => Group(() => Leaderless with { Backlog = new(LogIndex.Zero, true) }),
         "misses its leader" => Group(() => Leaderless, Serving),
         "moved away" => Group(() => Leaderless, Serving with { Members = [new(N2, "")] }),
+        "unknown to a peer" => Describe("serves") with { AwaitedPeers = () => [N2] },
         "read-only" => Group(() => Serving with { WhyReadOnly = "its disk is full" }),
         "silent" => Group(() => throw new NoAnswerException("No answer.")),
         "halted" => Group(() => throw new NodeDownException(new(N1, "it is damaged", IsHalted: true))),
