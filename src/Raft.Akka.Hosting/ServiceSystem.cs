@@ -36,6 +36,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
             RaftLogger.AddTo(akka, provider);
             var settings = BuiltSettings.Of(provider);
             if (provider.GetRequiredService<IHostEnvironment>().IsDevelopment()) akka.AddSetup(DevelopmentData.In(settings.Data));
+            else settings.RequireNodeIdInPod(akka.Configuration.GetOrElse(Config.Empty));
             return new ServiceSystem(settings, isOwn: present is null).Configure(akka, raft);
         }
 

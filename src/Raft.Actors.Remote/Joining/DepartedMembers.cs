@@ -48,7 +48,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
         _duplicates.IntersectWith(duplicates.Select(t => t.Node));
         foreach (var (node, older, younger) in duplicates.Where(t => _duplicates.Add(t.Node)))
             _log.Warning(
-                "Two processes run as node {Node}: {Older} and {Younger}. Stop the one with the wrong data folder",
+                "Two processes run as node {Node}: {Older} and {Younger}. Give each its own node id and data folder",
                 node, HostPort.Of(older), HostPort.Of(younger));
     }
 

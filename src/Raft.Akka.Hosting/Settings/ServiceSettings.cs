@@ -54,6 +54,9 @@ internal sealed class ServiceSettings
     /// <summary>What works, but not as it was probably meant; as sentences.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    /// <summary>Whether Kubernetes runs the process. A kubelet gives each container the address of its API.</summary>
+    private bool IsInPod { get; init; }
+
     /// <summary>The port that a sole node takes if it is free; 0 for any.</summary>
     public int PreferredPort { get; private set; } = DefaultPort;
 
@@ -111,7 +114,11 @@ internal sealed class ServiceSettings
     {
         var read = new SectionReader(configuration, Section);
         if (isComplete) StraySettings.RequireNoBackupKey(configuration);
-        return new(read, root, isComplete) { Warnings = [.. StraySettings.Warnings(configuration)] };
+        return new(read, root, isComplete)
+        {
+            Warnings = [.. StraySettings.Warnings(configuration)],
+            IsInPod = !string.IsNullOrEmpty(configuration["KUBERNETES_SERVICE_HOST"]),
+        };
     }
 
     /// <summary>Returns the settings of a sole node in a folder, whatever the configuration says about the cluster.</summary>
@@ -144,6 +151,17 @@ internal sealed class ServiceSettings
         return IsClient || Backup.Folder is not { } backups || Backup.IsAbsolute
             ? this
             : throw LastingFolder.Refusal("Raft:Backup:To", backups, "set Raft__Backup__To=");
+    }
+
+    /// <summary>Pods share no volume, so none would notice that another has taken the first name.</summary>
+    /// <param name="given">What the application's <c>AddAkka</c> has set.</param>
+    /// <exception cref="RaftConfigurationException">The process is a node in a pod, and has no name.</exception>
+    public void RequireNodeIdInPod(Config given)
+    {
+        if (IsInPod && !IsClient && (NodeId ?? NonEmpty(given, "raft.node-id")) is null)
+            throw new RaftConfigurationException(
+                $"In Kubernetes a node needs Raft:NodeId, because every pod would be {FirstNode}. Give each pod its own, as the "
+                + $"chart in docs/deploy.md does; or for a single pod, set Raft__NodeId={FirstNode}.");
     }
 
     public void ApplyTo(ReplicatedActorsOptions options) => _actors(options);
