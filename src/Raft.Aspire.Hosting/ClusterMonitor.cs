@@ -1,12 +1,27 @@
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
 namespace Raft.Aspire.Hosting;
 
 /// <summary>Derives the state and the health of a cluster from its nodes, because the cluster has no process.</summary>
-internal sealed partial class ClusterMonitor(RaftResource cluster, ResourceNotificationService notifications) : IHealthCheck
+internal sealed partial class ClusterMonitor(ICluster cluster, ResourceNotificationService notifications) : IHealthCheck
 {
+    /// <summary>Gives a cluster its state and its health check.</summary>
+    public static IResourceBuilder<T> Watch<T>(IResourceBuilder<T> cluster)
+        where T : ICluster
+    {
+        var check = $"{cluster.Resource.Name}_majority";
+        cluster.ApplicationBuilder.Services.AddHealthChecks().AddTypeActivatedCheck<ClusterMonitor>(check, cluster.Resource);
+        return cluster
+            .WithInitialState(new() { ResourceType = "Raft", State = KnownResourceStates.Starting, Properties = [] })
+            .WithIconName("DatabaseMultiple")
+            .WithHealthCheck(check)
+            .OnInitializeResource((resource, e, stop) => new ClusterMonitor(resource, e.Notifications).RunAsync(e.Logger, stop));
+    }
+
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var ready = Nodes().Count(node => node?.HealthStatus == HealthStatus.Healthy);
@@ -16,7 +31,7 @@ internal sealed partial class ClusterMonitor(RaftResource cluster, ResourceNotif
     }
 
     /// <summary>Publishes the state until the app host stops.</summary>
-    public async Task RunAsync(ILogger log, CancellationToken cancellationToken)
+    private async Task RunAsync(ILogger log, CancellationToken cancellationToken)
     {
         string? state = null;
         await foreach (var change in notifications.WatchAsync(cancellationToken).ConfigureAwait(false))
@@ -25,7 +40,8 @@ internal sealed partial class ClusterMonitor(RaftResource cluster, ResourceNotif
             var next = StateOf([.. Nodes().Select(node => node?.State?.Text)]);
             if (next == state) continue;
             state = next;
-            if (next == KnownResourceStates.FailedToStart) LogNoProgram(log, cluster.Nodes[0].Command);
+            if (next == KnownResourceStates.FailedToStart && cluster.Nodes[0] is NodeResource node)
+                LogNoProgram(log, node.Command);
             await notifications.PublishUpdateAsync(cluster, snapshot => snapshot with { State = next }).ConfigureAwait(false);
         }
     }

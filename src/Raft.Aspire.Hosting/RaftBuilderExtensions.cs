@@ -1,5 +1,4 @@
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 using Raft.Aspire.Hosting;
 
 namespace Aspire.Hosting;
@@ -26,19 +25,12 @@ public static class RaftBuilderExtensions
             return raft;
         }
 
-        var check = $"{name}_majority";
-        builder.Services.AddHealthChecks().AddTypeActivatedCheck<ClusterMonitor>(check, cluster);
         builder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
             DataFolder.Prepare(cluster);
             return Task.CompletedTask;
         });
-        return raft
-            .WithInitialState(new() { ResourceType = "Raft", State = KnownResourceStates.Starting, Properties = [] })
-            .WithIconName("DatabaseMultiple")
-            .WithHealthCheck(check)
-            .OnInitializeResource((_, e, stop) => new ClusterMonitor(cluster, e.Notifications).RunAsync(e.Logger, stop))
-            .WithReplicas(1);
+        return ClusterMonitor.Watch(raft).WithReplicas(1);
     }
 
     /// <summary>Sets the number of nodes. A data folder keeps the number with which it first ran.</summary>

@@ -3,7 +3,7 @@ using Aspire.Hosting.ApplicationModel;
 namespace Raft.Aspire.Hosting;
 
 /// <summary>A cluster of the <c>raft</c> program. Its nodes are resources of their own: NAME-n1, NAME-n2, and so on.</summary>
-public sealed class RaftResource : Resource, IResourceWithConnectionString
+public sealed class RaftResource : Resource, IResourceWithConnectionString, ICluster
 {
     private readonly ParameterResource _token;
 
@@ -14,6 +14,8 @@ public sealed class RaftResource : Resource, IResourceWithConnectionString
     public ReferenceExpression ConnectionStringExpression => Deployed is null
         ? ReferenceExpression.Create($"Endpoints={Join(node => ReferenceExpression.Create($"{node.Http}"))};Token={_token}")
         : ReferenceExpression.Create($"{Deployed}");
+
+    IReadOnlyList<IResource> ICluster.Nodes => Nodes;
 
     /// <summary>The connection string of a published application; null while the app host runs the nodes.</summary>
     internal ParameterResource? Deployed { get; set; }

@@ -12,6 +12,8 @@ internal sealed class AppHost : IDisposable
 
     public static string RaftDll => PathOf("Raft");
 
+    public static string CounterProject => PathOf("Counter");
+
     public string Folder { get; } = Directory.CreateTempSubdirectory("raft-aspire-").FullName;
 
     public CancellationToken Deadline => _deadline.Token;

@@ -17,6 +17,13 @@ internal static class Samples
         return raft;
     }
 
+    public static void AddService(
+        IDistributedApplicationBuilder builder, string project, IResourceBuilder<ExecutableResource> web)
+    {
+        var shop = builder.AddRaftService("shop", node => builder.AddDotnetProject(node, project));
+        web.WithReference(shop).WaitFor(shop);
+    }
+
     public static void SlowDownElections(IResourceBuilder<RaftResource> raft)
     {
         raft.ConfigureNodes(node => node.WithEnvironment("RAFT_ELECTION_TIMEOUT_MAX", "3s"));
