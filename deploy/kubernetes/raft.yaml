@@ -213,12 +213,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # An election is over before three probes have failed. DNS caches may keep the old address of a pod for 30 seconds,
-          # and the next pod must not stop before all nodes reach this one. minReadySeconds would not hold it back: drains ignore
-          # it, and so do updates of Parallel pods in older versions of Kubernetes.
+          # An election is over before three probes have failed.
           readinessProbe:
             httpGet: {path: /health/ready, port: monitoring, scheme: HTTPS}
-            initialDelaySeconds: 30
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 3

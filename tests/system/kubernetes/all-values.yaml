@@ -3,6 +3,9 @@ image: registry.example.com/raft:1
 imagePullSecrets: [{name: registry}]
 replicas: 5
 certsSecret: own-certs
+envSecret: own-env
+backupTo: s3://orders/prod
+serviceAccountName: orders
 clusterDomain: example.internal
 httpHosts: ["*.example.com"]
 env: {RAFT_SIGN_LOG: "1"}

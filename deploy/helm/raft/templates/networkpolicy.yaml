@@ -30,5 +30,8 @@ spec:
             matchLabels: {{- include "raft.labels" . | nindent 14 }}
     # DNS, at any address: a cache on the machine is not a pod.
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
-    {{- with .Values.networkPolicy.egress }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- if .Values.networkPolicy.egress }}{{ toYaml .Values.networkPolicy.egress | nindent 4 }}
+    {{- else if or (include "raft.isService" .) .Values.backupTo }}
+    - {}
+    {{- end }}
 {{- end }}

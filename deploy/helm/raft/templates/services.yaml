@@ -8,7 +8,7 @@ spec:
   ipFamilies: [IPv4]
   selector: {{- include "raft.labels" . | nindent 4 }}
   ports:
-    - {name: https, port: 8080, targetPort: https}
+    - {name: {{ include "raft.scheme" . }}, port: 8080, targetPort: {{ include "raft.scheme" . }}}
 ---
 # Gives each pod a DNS name. The nodes need these names to become ready.
 apiVersion: v1
@@ -22,6 +22,8 @@ spec:
   ipFamilies: [IPv4]
   selector: {{- include "raft.labels" . | nindent 4 }}
   ports:
-    - {name: https, port: 8080, targetPort: https}
+    - {name: {{ include "raft.scheme" . }}, port: 8080, targetPort: {{ include "raft.scheme" . }}}
+    {{- if not (include "raft.isService" .) }}
     - {name: monitoring, port: 8079, targetPort: monitoring}
+    {{- end }}
     - {name: peers, port: 4053, targetPort: peers}
