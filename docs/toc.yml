@@ -83,6 +83,8 @@
           href: akka-lease.md
     - name: Deploy
       items:
+        - name: Deploy a service
+          href: deploy.md
         - name: Run a cluster
           href: cluster.md
         - name: Aspire
