@@ -37,6 +37,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, boo
             RaftLogger.AddTo(akka, provider);
             var settings = BuiltSettings.Of(provider);
             if (provider.GetRequiredService<IHostEnvironment>().IsDevelopment()) akka.AddSetup(DevelopmentData.In(settings.Data));
+            else settings.RequireNodeIdInPod(akka.Configuration.GetOrElse(Config.Empty));
             return new ServiceSystem(settings, provider.GetRequiredService<SolePort>(), isOwn: present is null)
                 .Configure(akka, raft);
         }
