@@ -21,24 +21,24 @@
     - name: Replicated actors
       href: actors.md
       items:
-        - name: Interfaces and references
-          href: actors/interfaces.md
         - name: State
           href: actors/state.md
-        - name: Stored collections
-          href: actors/collections.md
-        - name: Search, export and import
-          href: actors/search.md
-        - name: Projections
-          href: actors/projections.md
         - name: Await another actor
           href: actors/calls.md
+        - name: Test actors
+          href: actors/testing.md
+        - name: Change an actor in use
+          href: actors/change.md
+        - name: More about interfaces
+          href: actors/interfaces.md
         - name: Messages and effects
           href: actors/messages.md
         - name: Transactions
           href: actors/transactions.md
         - name: Workflows
           href: actors/workflows.md
+        - name: Test workflows
+          href: actors/test-workflows.md
         - name: Stateless workers
           href: actors/workers.md
         - name: Reminders and timers
@@ -53,12 +53,16 @@
           href: actors/broadcasts.md
         - name: Request context and filters
           href: actors/context.md
-        - name: Test actors
-          href: actors/testing.md
+        - name: Stored collections
+          href: actors/collections.md
+        - name: Search
+          href: actors/search.md
+        - name: Projections
+          href: actors/projections.md
+        - name: Export and import
+          href: actors/export.md
         - name: A client that is not a node
           href: actors/clients.md
-        - name: Change an actor in use
-          href: actors/change.md
         - name: Splits
           href: actors/splits.md
         - name: Limits
@@ -71,7 +75,7 @@
       href: embed.md
     - name: Store and locks
       items:
-        - name: Leases, transactions and locks
+        - name: Keys, leases and locks
           href: leases.md
         - name: DistributedLock
           href: distributed-lock.md
@@ -239,8 +243,6 @@
       href: design/archive.md
     - name: Slots
       href: design/slots.md
-    - name: The samples of Orleans
-      href: design/orleans-samples.md
     - name: Security
       href: design/security.md
     - name: Wire and journal formats

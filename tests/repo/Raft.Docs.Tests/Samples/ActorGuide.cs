@@ -20,6 +20,11 @@ internal static class ActorGuide
         Task<decimal> GetAsync(string product, CancellationToken cancellationToken);
     }
 
+    public interface IMail
+    {
+        Task SendAsync(Receipt receipt, Guid id, CancellationToken cancellationToken);
+    }
+
     public interface IProduct : IActor
     {
         Task<bool> Reserve(int count);
@@ -115,7 +120,8 @@ internal static class ActorGuide
 
         public async Task Expire()
         {
-            foreach (var item in State.Items) await Context.Get<IProduct>(item.Product).Release(item.Count);
+            foreach (var item in State.Items)
+                Context.Tell(Context.Get<IProduct>(item.Product), product => product.Release(item.Count));
             Context.Delete();
         }
 
@@ -172,6 +178,12 @@ internal static class ActorGuide
     {
         builder.UseRaft(raft => raft.AddActors(actors => actors.PlaceBy<Account>(name => name.Split('/')[0])));
         builder.Services.AddSingleton<IActorFilter, OnlyAdminsClose>();
+    }
+
+    public static void Deliver(WebApplicationBuilder builder, IMail mail)
+    {
+        builder.UseRaft(raft => raft.AddActors(actors => actors.Deliver<Receipt>(
+            (receipt, id, token) => mail.SendAsync(receipt, id, token))));
     }
 
     public static void Configure(ReplicatedActorsOptions actors)

@@ -1,11 +1,21 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Client;
 using Raft.Coordination;
+using Raft.DistributedLock;
 
 namespace Raft.Docs.Tests.Samples;
 
-/// <summary>The lock of docs/leases.md and of the README of Raft.Client.</summary>
+/// <summary>The locks of docs/leases.md, docs/distributed-lock.md and the README of Raft.Client.</summary>
 internal abstract class LockSamples
 {
+    public static void Register(WebApplicationBuilder builder)
+    {
+        builder.Services.AddRaftDistributedLock(
+            services => services.GetRequiredService<Coordinator>(),
+            new LockOptions { TimeToLive = TimeSpan.FromMinutes(10) });
+    }
+
     public async Task<bool> ReportAsync()
     {
         using var store = new RaftKeyValueClient("Endpoints=http://localhost:8080,http://localhost:8081,http://localhost:8082");
