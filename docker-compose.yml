@@ -57,7 +57,7 @@ services:
       RAFT_SEED_NODES: *seeds
       RAFT_HTTP_HOSTS: *hosts
       RAFT_NODE: *own
-      # Whoever reaches the port sees roles, terms and members over plain HTTP, but no keys: docs/security.md. 0 turns it off.
+      # Anybody at the port sees roles, terms and members over plain HTTP, but no keys: docs/server-security.md. 0 turns it off.
       RAFT_STATUS_VIEW: ${RAFT_STATUS_VIEW:-1}
       # For the addresses that the gateway prints.
       RAFT_HTTP_PUBLISHED: ${RAFT_PORT:-8000}
@@ -71,7 +71,7 @@ services:
     stop_grace_period: 15s
 
   # Only this container has the key of the CA, and it has no network. It issues and renews the certificates of the others, for
-  # the nodes n1 to n64: docs/operate/certificates.md.
+  # the nodes n1 to n64: docs/server-security.md.
   ca:
     build: *raft
     command: cert distribute /issued --nodes 64 --watch

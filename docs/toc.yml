@@ -87,69 +87,47 @@
           href: cluster.md
         - name: Aspire
           href: aspire.md
-        - name: Placement
-          href: placement.md
         - name: Kubernetes
           href: kubernetes.md
         - name: Security
           href: security.md
+        - name: Security of the server
+          href: server-security.md
         - name: Signed log
           href: signed-log.md
     - name: Operate
       href: operate/README.md
       items:
-        - name: Check the health
-          href: operate/health.md
-        - name: Restart
-          href: operate/restart.md
-        - name: Transfer the leadership
-          href: operate/transfer-leadership.md
-        - name: Upgrade
-          href: operate/upgrade.md
         - name: Back up and restore
           href: operate/backup.md
+        - name: Is it healthy?
+          href: observe.md
+        - name: Restart and upgrade
+          href: operate/upgrade.md
+        - name: Add and remove nodes
+          href: operate/scale.md
+        - name: Troubleshoot
+          href: operate/troubleshoot.md
+        - name: A majority is gone
+          href: operate/lost-majority.md
+        - name: Where the data is
+          href: operate/state-store.md
         - name: Storage for backups
           href: operate/backup-storage.md
-        - name: Renew certificates
-          href: operate/certificates.md
-        - name: Snapshots
-          href: operate/snapshots.md
-        - name: A large state
-          href: operate/state-store.md
         - name: A faulty state machine
           href: operate/state-machine.md
         - name: A paused workflow
           href: operate/workflows.md
-        - name: Add, remove or replace a node
-          href: operate/members.md
-        - name: Drain a node
-          href: operate/drain.md
         - name: Create and drop groups
           href: operate/groups.md
-        - name: A disk died
-          href: operate/lost-disk.md
-        - name: A majority is gone
-          href: operate/lost-majority.md
-        - name: A disk fails or a journal is damaged
-          href: operate/damaged-journal.md
-        - name: A disk is full
-          href: operate/full-disk.md
-        - name: The quota is exceeded
-          href: operate/quota.md
-        - name: Journals in PostgreSQL
-          href: operate/postgresql.md
         - name: Consistency of reads
           href: operate/read-consistency.md
-        - name: 429, 503, 504 and 507
-          href: operate/errors.md
         - name: Repeat a write
           href: operate/repeat-write.md
         - name: Scripts on the leader
           href: operate/leader-scripts.md
         - name: How nodes find each other
           href: operate/discovery.md
-        - name: A network partition
-          href: operate/partition.md
         - name: Containers
           href: operate/containers.md
     - name: Test
@@ -171,7 +149,7 @@
     - name: HTTP API
       href: http-api.md
     - name: Metrics, traces and logs
-      href: observe.md
+      href: metrics.md
     - name: Dashboard
       href: dashboard.md
     - name: Performance

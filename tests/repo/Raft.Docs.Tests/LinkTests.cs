@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
 using Xunit;
@@ -5,7 +6,7 @@ using Xunit;
 namespace Raft.Docs.Tests;
 
 /// <summary>A reader reaches every page, and no link within the repository leads nowhere.</summary>
-public sealed class LinkTests
+public sealed partial class LinkTests
 {
     [Fact]
     public void Every_relative_link_leads_to_a_file_and_to_its_heading() => Problems.AssertNone(Page.All.SelectMany(BrokenLinks));
@@ -45,6 +46,14 @@ public sealed class LinkTests
                 .Except(list.Document.Descendants<LinkInline>().Select(list.TargetOf)));
     }
 
+    [Fact]
+    public void Every_page_that_a_message_or_a_comment_names_exists_with_its_heading() => Problems.AssertNone(
+        from file in WorkingCopy.Files(".cs").Concat(WorkingCopy.Files(".conf"))
+        where !file.StartsWith("tests/", StringComparison.Ordinal)
+        from name in PageName().Matches(WorkingCopy.Read(file))
+        where BrokenLinks(new Page("README.md", $"[text]({name.Value})")).Any()
+        select $"{file}: {name.Value} does not exist.");
+
     private static IEnumerable<string> BrokenLinks(Page page) =>
         from link in page.Document.Descendants<LinkInline>()
         where !link.Url!.Contains(':', StringComparison.Ordinal) && !Resolves(page, link)
@@ -57,4 +66,7 @@ public sealed class LinkTests
             ? Page.All.Prepend(page).Any(other => other.Name == target && other.Anchors.Contains(anchor))
             : WorkingCopy.Has(target);
     }
+
+    [GeneratedRegex(@"(?<![\w/])docs/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex PageName();
 }

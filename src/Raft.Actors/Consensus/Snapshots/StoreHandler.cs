@@ -65,9 +65,9 @@ internal sealed class StoreHandler(
         if (isSole && machine.Store.Ahead is null)
             throw new NodeHaltedException(
                 $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "
-                + "docs/operate/state-store.md.");
+                + "docs/operate/troubleshoot.md#a-state-store-is-lost.");
         var outlook = isSole
-            ? "It is the only member, so it needs a journal and a store that belong together (docs/operate/state-store.md)."
+            ? "It is the only member, so it needs a journal and a store that belong together (docs/operate/troubleshoot.md)."
             : "It follows and votes, and serves again once another node has sent it a snapshot.";
         node.Logger.Warning("{Node} has lost its state: {Reason}. {Outlook}", node.Id, machine.Store.Loss, outlook);
     }

@@ -34,7 +34,7 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
 
     /// <summary>
     /// The new cluster's indexes, and so its revisions and the fencing tokens of its locks, begin above this number. They follow
-    /// the clock, so it is needed only if a clock is or was wrong (docs/operate/backup.md#fencing-tokens).
+    /// the clock, so it is needed only if a clock is or was wrong (docs/operate/troubleshoot.md#fencing-tokens).
     /// </summary>
     public long IndexFloor { get; init; }
 

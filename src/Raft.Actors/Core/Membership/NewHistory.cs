@@ -25,7 +25,7 @@ internal readonly record struct NewHistory(DateTimeOffset Now, HistoryFloor Floo
     public string? Problem => Floor.Problem ?? (IsClockPlausible || Floor != default
         ? null
         : $"The clock shows {Now:u}, and fencing tokens rise only if it is right. Set the clock, or give a floor "
-            + "(docs/operate/backup.md#fencing-tokens).");
+            + "(docs/operate/troubleshoot.md#fencing-tokens).");
 
     private bool IsClockPlausible => Now.Year is >= 2025 and < 2100;
 
@@ -59,7 +59,7 @@ internal readonly record struct NewHistory(DateTimeOffset Now, HistoryFloor Floo
         Math.Max(index.Value, Floor.Index) < Microseconds && Math.Max(term.Value, Floor.Term) < Milliseconds
             ? null
             : $"The indexes or terms are ahead of the clock, which shows {Now:u}. Fencing tokens are then certain to rise only "
-                + "if this restore or recovery, and each later one, has a floor (docs/operate/backup.md#fencing-tokens).";
+                + "if this restore or recovery, and each later one, has a floor (docs/operate/troubleshoot.md#fencing-tokens).";
 }
 
 /// <summary>A new cluster begins above this index and this term.</summary>

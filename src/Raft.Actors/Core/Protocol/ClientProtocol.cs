@@ -209,7 +209,7 @@ internal sealed record RequestRefused(long RequestId, string Reason, byte[]? Red
     public string? Code { get; init; }
 }
 
-/// <summary>Names the refusals on which programs act, on the wire and in the HTTP API (docs/operate/errors.md).</summary>
+/// <summary>Names the refusals on which programs act, on the wire and in the HTTP API (docs/operate/troubleshoot.md).</summary>
 internal static class RefusalCodes
 {
     public const string KeyIsUsed = "idempotency-key-used";

@@ -13,7 +13,7 @@ internal readonly record struct LimitUse(string Name, long Used, long Max)
     public bool IsNearlyFull => Share >= WarningShare;
 }
 
-/// <summary>The names of the limits, in metrics and messages (docs/observe.md).</summary>
+/// <summary>The names of the limits, in metrics and messages (docs/metrics.md).</summary>
 internal static class LimitNames
 {
     public const string StateBytes = "state-bytes";

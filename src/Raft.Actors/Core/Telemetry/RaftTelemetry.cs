@@ -1,7 +1,7 @@
 namespace Raft.Actors.Telemetry;
 
 /// <summary>
-/// The names of the library's metrics and traces. Applications listen by these texts (docs/observe.md), so they must not change.
+/// The names of the library's metrics and traces. Applications listen by these texts (docs/metrics.md), so they must not change.
 /// Nothing is measured unless something listens.
 /// </summary>
 internal static class RaftTelemetry

@@ -9,7 +9,7 @@ internal static class DamagedJournal
     /// <param name="node">The node whose journal is damaged.</param>
     public static string Remedy(NodeId node) =>
         $"Nothing was changed. {Replacement(node)} Keep the files of this node until that is done, and never replace them with "
-        + "older ones (docs/operate/damaged-journal.md).";
+        + "older ones (docs/operate/troubleshoot.md#a-journal-is-damaged).";
 
     /// <summary>Returns what to do about a node that runs, and has in memory what is damaged on the disk.</summary>
     /// <param name="node">The node whose journal is damaged.</param>

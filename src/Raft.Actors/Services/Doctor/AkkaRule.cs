@@ -31,7 +31,7 @@ internal static class AkkaRule
             findings.Add(Subject.About(absent.NodeId).Note(
                 $"{(absent.NodeId is { } node ? $"{node} at " : "")}{absent.Address} ({string.Join(", ", absent.Roles)}) is "
                 + "in the Akka cluster but is unreachable.",
-                "Start it again. The cluster removes a process that is gone for good (see docs/operate/partition.md); until "
+                "Start it again. The cluster removes a process that is gone for good (see docs/operate/troubleshoot.md); until "
                 + "then, others may take longer to join."));
         if (findings.Count == 0 && facts.Akka.Count > 0)
             findings.Add(Subject.Ok($"All {facts.Akka.Count} processes of the Akka cluster are reachable."));

@@ -26,7 +26,7 @@ internal static class BackupRule
         if (backup is null) yield break;
         yield return Judge(backup);
         foreach (var warning in nodes.Select(node => node.Backup?.Warning).OfType<string>().Distinct())
-            yield return Subject.Warning(warning, "See docs/operate/backup.md#alarms.");
+            yield return Subject.Warning(warning, "See docs/operate/troubleshoot.md#the-backups-have-an-alarm.");
         foreach (var node in nodes.Where(node => node.Backup is null))
             yield return Subject.About(node.NodeId).Warning(
                 $"{node.NodeId} has no automatic backups, so they stop while it leads.",

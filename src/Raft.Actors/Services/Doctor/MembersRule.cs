@@ -51,7 +51,7 @@ internal static class MembersRule
     public static Finding IsDown(NodeDown down) => down.IsHalted
         ? Subject.About(down.NodeId).Problem(
             $"{down.NodeId} halted: {down.Reason.TrimEnd('.')}.",
-            "It stays down until you remove the cause and start it again. See docs/operate/README.md for each cause.")
+            "It stays down until you remove the cause and start it again. See docs/operate/troubleshoot.md#a-node-has-halted.")
         : Subject.About(down.NodeId).Warning(
             $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}.",
             "It retries automatically, unless the reason asks for a step of yours. See its log for the failure.");

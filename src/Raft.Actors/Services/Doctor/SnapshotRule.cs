@@ -19,7 +19,7 @@ internal static class SnapshotRule
             status.SnapshotProblem!,
             status is { HasLostState: true, StoreAhead: not null }
                 ? "Its journal and its state store don't belong together. If no other node sends it a state, put back the "
-                    + "right files: see docs/operate/state-store.md."
+                    + "right files: see docs/operate/troubleshoot.md#a-state-store-is-lost."
                 : status.HasLostState
                 ? "Another node sends it. Restart no other node until then, and check the disk if the store was damaged."
                 : $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for details.");

@@ -26,8 +26,8 @@ internal static class StoreRule
         groups is [var only]
             ? $"{node} keeps the journal of group {only}, which it no longer runs."
             : $"{node} keeps the journals of {groups.Count} groups that it no longer runs, such as {groups[0]}.",
-        "The service has gone on without that data: see docs/placement.md. If you don't need it, delete the folder kept-journals "
-            + "in the node's data folder, which ends this warning.");
+        "The service has gone on without that data: see docs/operate/lost-majority.md. If you don't need it, delete the folder "
+            + "kept-journals in the node's data folder, which ends this warning.");
 
     private static Finding OfUnused(NodeId node, StoreDiagnostics stores) => Subject.About(node).Warning(
         stores.Unused == 1

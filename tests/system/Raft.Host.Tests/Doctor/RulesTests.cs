@@ -120,7 +120,7 @@ public sealed class RulesTests
     }
 
     [Theory]
-    [InlineData(true, "n2 halted: the journal is damaged.", "docs/operate/README.md")]
+    [InlineData(true, "n2 halted: the journal is damaged.", "docs/operate/troubleshoot.md#a-node-has-halted")]
     [InlineData(false, "n2 is unavailable: the journal is damaged.", "retries automatically")]
     public void A_node_that_is_down_says_why(bool isHalted, string what, string advice) => Expect(
         MembersRule.Check(Healthy.IsDown(N2, isHalted)), isHalted ? Severity.Problem : Severity.Warning, N2, what, advice);

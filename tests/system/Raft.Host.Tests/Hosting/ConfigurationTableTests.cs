@@ -20,7 +20,7 @@ public sealed partial class ConfigurationTableTests
     [Fact]
     public void The_table_has_each_key_of_the_reference_once_with_its_variable_and_default()
     {
-        var written = Rows().Select(row => $"{row[0]} {row[1]} {row[2]}");
+        var written = Rows().Select(row => $"{row[0]} {row[2]} {row[3]}");
 
         var real = RaftKeys.All.Select(key =>
             $"`{key.Key}` `{RaftKeys.VariableOf(key.Key)}` {(key.Value.Length == 0 ? "–" : $"`{key.Value}`")}");

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>What an operator does by docs/security.md.</summary>
+/// <summary>What an operator does by docs/server-security.md.</summary>
 public sealed class CertificateTests : IDisposable
 {
     private readonly TempFolder _data = new();

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Telemetry;
 
-/// <summary><c>/metrics</c> of three real nodes, against a strict reader, docs/observe.md and the Grafana dashboard.</summary>
+/// <summary><c>/metrics</c> of three real nodes, against a strict reader, docs/metrics.md and the Grafana dashboard.</summary>
 public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
 {
     /// <summary>No node takes a snapshot in these tests.</summary>
@@ -35,7 +35,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     {
         var metrics = await OfLeaderAsync();
 
-        var documented = DocumentRow().Matches(await DocumentAsync("observe.md"))
+        var documented = DocumentRow().Matches(await DocumentAsync("metrics.md"))
             .Where(row => !row.Groups["name"].Value.StartsWith(Actors, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Certificates, StringComparison.Ordinal))
             .Where(row => row.Groups["name"].Value is not (Divergence or BackupAge or BackupAlarm))
@@ -64,7 +64,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
         Assert.InRange(queries.Length, 15, 100);
         string[] ofActors = [.. queries.Where(query => query.Contains(Actors, StringComparison.Ordinal))];
         Assert.Equal(2, ofActors.Length);
-        var documented = await DocumentAsync("observe.md");
+        var documented = await DocumentAsync("metrics.md");
         Assert.All(
             ofActors.SelectMany(query => MetricName().Matches(query).Concat(LabelName().Matches(query))),
             name => Assert.Contains($"`{name.Value}`", documented, StringComparison.Ordinal));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
@@ -8,7 +9,8 @@ namespace Raft.Actors.Tests.Configuration.Derived;
 internal static class KeyTable
 {
     private const string Head =
-        "| key | variable | default | unit | constraint | meaning |\n| --- | --- | --- | --- | --- | --- |\n";
+        "| key | in a service | variable | default | unit | constraint | meaning |\n"
+        + "| --- | --- | --- | --- | --- | --- | --- |\n";
 
     private static readonly IEnumerable<string> KeysWithDashes =
         ReferenceKey.All.Select(key => key.Name.Split('.')[^1]).Where(name => name.Contains('-', StringComparison.Ordinal));
@@ -26,8 +28,13 @@ internal static class KeyTable
     }
 
     private static string Row(ReferenceKey key) =>
-        $"| `{key.Name}` | `{VariableOf(key.Name)}` | {Code(key.Default)} | {UnitOf(key.Name)} | "
+        $"| `{key.Name}` | {Code(InService(key.Name))} | `{VariableOf(key.Name)}` | {Code(key.Default)} | {UnitOf(key.Name)} | "
         + $"{Cell(key.Constraint)} | {Cell(key.Meaning)} |";
+
+    /// <summary>A service names its groups in the code.</summary>
+    private static string InService(string key) => key == "raft.group"
+        ? ""
+        : CultureInfo.InvariantCulture.TextInfo.ToTitleCase(key).Replace("-", "", StringComparison.Ordinal).Replace('.', ':');
 
     private static string VariableOf(string key) => key.Replace('.', '_').Replace('-', '_').ToUpperInvariant();
 
