@@ -72,6 +72,11 @@ internal static class WorkflowRules
         CancellationTitle,
         "A cancellation of {1} would skip what this {0} awaits; call Undo after the step, and catch only ActorRefusedException");
 
+    public static readonly DiagnosticDescriptor UndoByHand = New(
+        "RAFT037",
+        CancellationTitle,
+        "A cancellation of {0} would skip what this catch awaits before it rethrows; call Undo after the step instead");
+
     public static readonly DiagnosticDescriptor Swallowed = New(
         "RAFT037",
         CancellationTitle,

@@ -30,7 +30,7 @@ public sealed class Checkout(IPayments payments) : Workflow<Purchase, Receipt>
         await product.Sell(reservation);
         Undo(() => product.TakeBack(purchase.Count));
 
-        var order = NewGuid();
+        var order = NewGuid("order");
         await Get<IOrder>(order).Place(purchase.Customer, [new Item(purchase.Product, purchase.Count, reservation)]);
         return new Receipt(order, charge);
     }

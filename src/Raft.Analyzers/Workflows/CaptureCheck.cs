@@ -10,6 +10,8 @@ namespace Raft.Analyzers.Workflows;
 /// </summary>
 internal sealed class CaptureCheck(CallGraph graph, WorkflowCode code)
 {
+    private const InstanceReferenceKind Own = InstanceReferenceKind.ContainingTypeInstance;
+
     private readonly ILookup<ISymbol?, IOperation> _assignments = code.Method
         .Where(use => use.IsAssigned() || use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref or RefKind.Out })
         .Where(use => use is not ILocalReferenceOperation { IsDeclaration: true })
@@ -42,10 +44,25 @@ internal sealed class CaptureCheck(CallGraph graph, WorkflowCode code)
         from use in code.Method
         where uses.Key.Is(VariableOf(use))
         let member = use.Parent is IMemberReferenceOperation part && part.IsAssigned() ? part : null
-        where member is null
-            ? isStep && use.IsChanged()
-            : uses.Any(read => read.Parent is IMemberReferenceOperation same && same.Member.Is(member.Member))
+        let assigned = MembersBehind(use).Where(one => one.IsAssigned()).ToArray()
+        where (member is null && isStep && use.IsChanged())
+            || (assigned.Length > 0
+                && uses.SelectMany(MembersBehind).Any(read => assigned.Any(one => one.Member.Is(read.Member))))
         select member ?? use;
+
+    /// <summary>Returns the members of an object that a use of it touches, also within its own methods and accessors.</summary>
+    private IEnumerable<IMemberReferenceOperation> MembersBehind(IOperation use)
+    {
+        var outer = use.Parent;
+        if ((outer is IMemberReferenceOperation part ? part.Instance : (outer as IInvocationOperation)?.Instance) != use)
+            return [];
+        return graph.Reach([outer!], one => one == outer || IsOwn(one))
+            .OfType<IMemberReferenceOperation>().Where(one => one == outer || IsOwn(one));
+
+        static bool IsOwn(IOperation one) => one
+            is IMemberReferenceOperation { Instance: IInstanceReferenceOperation { ReferenceKind: Own } }
+            or IInvocationOperation { Instance: IInstanceReferenceOperation { ReferenceKind: Own } };
+    }
 
     private static ISymbol? VariableOf(IOperation use) =>
         use is ILocalReferenceOperation or IParameterReferenceOperation || use.IsOnThis() ? ValueFlow.Named(use) : null;

@@ -16,12 +16,19 @@ internal static class CleanupCheck
         {
             var name = code.NameAt(attempt);
             if (attempt.Finally is { } last && Awaits(code, last)) report(WorkflowRules.Cleanup, last.Where(), "finally", name);
+            foreach (var own in attempt.Catches.Where(one => !TakesCancellation(one) && Rethrows(one)))
+            {
+                if (Awaits(code, own.Handler)) report(WorkflowRules.UndoByHand, own.Where(), name);
+            }
+
             if (attempt.Catches.FirstOrDefault(TakesCancellation) is not { } clause) continue;
             if (Awaits(code, clause.Handler)) report(WorkflowRules.Cleanup, clause.Where(), "catch", name);
-            else if (clause.Handler.Operations.LastOrDefault() is not IThrowOperation { Exception: null })
-                report(WorkflowRules.Swallowed, clause.Where(), name);
+            else if (!Rethrows(clause)) report(WorkflowRules.Swallowed, clause.Where(), name);
         }
     }
+
+    private static bool Rethrows(ICatchClauseOperation clause) =>
+        clause.Handler.Operations.LastOrDefault() is IThrowOperation { Exception: null };
 
     private static bool Awaits(WorkflowCode code, IOperation block) =>
         block.Descendants().Any(one => one is IAwaitOperation && !code.Steps.Contains(one));

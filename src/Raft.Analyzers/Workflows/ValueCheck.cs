@@ -42,7 +42,7 @@ internal sealed class ValueCheck(CallGraph graph, WorkflowCode code)
         : rule.Equals(Rules.Hashes) ? "use a hash that is the same in every process, such as XxHash3"
         : rule.Equals(Rules.Outside) ? "read it in a Step, or put it into the input"
         : !rule.Equals(Rules.Randomness) ? null
-        : what.StartsWith("Guid.", StringComparison.Ordinal) ? "use the workflow's NewGuid(), or for a secret, a Step"
+        : what.StartsWith("Guid.", StringComparison.Ordinal) ? "use the workflow's NewGuid(name), or for a secret, a Step"
         : "draw it in a Step, which records it";
 
     /// <summary>A replay does not compare the length of a wait, or how a step is retried.</summary>

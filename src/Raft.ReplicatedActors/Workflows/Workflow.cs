@@ -37,8 +37,9 @@ public abstract class Workflow
 
     private protected WorkflowRun Entered => Own.Entered();
 
-    /// <summary>Returns a new id, which is not secret. A replay gets the same.</summary>
-    protected Guid NewGuid() => Entered.NewGuid();
+    /// <summary>Returns a new id, which is not secret. A replay gets the same, also in a build that draws further ones.</summary>
+    /// <param name="name">Tells it from the other ids. A run can use it once; in a loop, add the id of the item.</param>
+    protected Guid NewGuid(string name) => Entered.NewGuid(name);
 
     /// <summary>
     /// Returns an actor. Each command takes effect once, and a failed one is retried by the <see cref="RetryPolicy"/> of the

@@ -40,6 +40,9 @@ public sealed class WorkflowAnalyzerTests
         class Order
         {
             public int Count { get; set; }
+            public int Price => 2 * Count;
+            public void Halve() => Count /= 2;
+            public void Clear() => Items = null;
             public IStock Stock { get; set; }
             public List<string> Items { get; set; }
             public Dictionary<string, int> Lines { get; set; }
@@ -60,8 +63,8 @@ public sealed class WorkflowAnalyzerTests
     [InlineData("await stock.Note(_at);", "workflow's UtcNow", "readonly DateTime _at = DateTime.UtcNow;")]
     [InlineData("await stock.Note(At);", "workflow's UtcNow", "static readonly DateTime At = DateTime.UtcNow;")]
     [InlineData("await Step(\"a\", (k, t) => pay.Charge(Now()));", null, "static DateTime Now() => DateTime.UtcNow;")]
-    [InlineData("var id = Guid.NewGuid(); await Step(\"a\", (k, t) => pay.Charge(id));", "workflow's NewGuid()")]
-    [InlineData("await stock.Note(new Stamped());", "workflow's NewGuid()")]
+    [InlineData("var id = Guid.NewGuid(); await Step(\"a\", (k, t) => pay.Charge(id));", "workflow's NewGuid(name)")]
+    [InlineData("await stock.Note(new Stamped());", "workflow's NewGuid(name)")]
     [InlineData("await stock.Take(Random.Shared.Next());", "draw it in a Step")]
     [InlineData("await stock.Take(Id.GetHashCode());", "XxHash3")]
     [InlineData("foreach (var tag in order.Tags) await stock.Note(tag);", "sort first")]
@@ -110,6 +113,12 @@ public sealed class WorkflowAnalyzerTests
     public Task A_catch_or_finally_that_meets_the_cancellation_is_an_error(string body) =>
         ExpectAsync("RAFT037", "catch only ActorRefusedException", body);
 
+    [Fact]
+    public Task An_undo_by_hand_in_the_catch_of_a_refusal_is_an_error() => ExpectAsync(
+        "RAFT037",
+        "call Undo after the step",
+        "try { await stock.Take(1); } catch (ActorRefusedException) { await stock.Put(1); throw; }");
+
     [Theory]
     [InlineData("try { await stock.Take(1); } catch (ActorRefusedException) { await stock.Put(1); }")]
     [InlineData("try { await stock.Take(1); } catch (Exception) { throw; } finally { order.Count++; }")]
@@ -119,7 +128,15 @@ public sealed class WorkflowAnalyzerTests
     [Theory]
     [InlineData("while (Id == \"\") { order.Count = await stock.Take(1); Undo(() => stock.Put(order.Count)); }")]
     [InlineData("var all = new List<int>(); var sent = Step(\"a\", (k, t) => pay.Charge(all)); all.Clear(); await sent;")]
+    [InlineData("await stock.Take(order.Count); Undo(() => stock.Put(order.Count)); order.Halve();")]
+    [InlineData("await stock.Take(order.Price); Undo(() => stock.Put(order.Price)); order.Count = 1;")]
     public Task A_captured_object_that_changes_is_an_error(string body) => ExpectAsync("RAFT035", "copy", body);
+
+    [Theory]
+    [InlineData("order.Halve(); await stock.Take(order.Price); Undo(() => stock.Put(order.Price));")]
+    [InlineData("await stock.Take(order.Price); Undo(() => stock.Put(order.Price)); order.Clear();")]
+    public Task An_earlier_change_of_it_or_one_of_another_member_is_allowed(string body) =>
+        ExpectAsync("RAFT035", remedy: null, body);
 
     [Theory]
     [InlineData("_ = Step(\"a\", (k, t) => pay.Charge(1));")]
@@ -134,7 +151,7 @@ public sealed class WorkflowAnalyzerTests
 
     [Theory]
     [InlineData("await Step(\"a\", (k, t) => pay.Charge(UtcNow));", "before the step")]
-    [InlineData("await Step(\"a\", (k, t) => pay.Charge(NewGuid()));", "the step's key")]
+    [InlineData("await Step(\"a\", (k, t) => pay.Charge(NewGuid(k)));", "the step's key")]
     [InlineData("await Step(\"a\", (k, t) => Delay(TimeSpan.FromDays(1)));", "before or after")]
     [InlineData("await Step(\"a\", (k, t) => Get<IStock>(\"b\").Take(1));", "before or after")]
     [InlineData("await Step(\"a\", (k, t) => stock.Take(1));", "before or after")]
@@ -233,9 +250,9 @@ public sealed class WorkflowAnalyzerTests
         var charge = await Step("charge", (key, token) => pay.Charge((Id, Version, Guid.NewGuid(), time.GetUtcNow())));
         Undo(() => Step("refund", (key, token) => pay.Charge(charge)));
         await Task.Yield();
-        await stock.Note((NewGuid(), new Random(1).Next(), await GetWorkflow<Child>("b").RunAsync(1).ConfigureAwait(true)));
+        await stock.Note((NewGuid("a"), new Random(1).Next(), await GetWorkflow<Child>("b").RunAsync(1).ConfigureAwait(true)));
         await GetWorkflow<Child>("c").StartAsync(1);
-        try { await stock.Take(Guid.Empty.Version); } catch (ActorRefusedException) { await stock.Put(1); throw; }
+        try { await stock.Take(Guid.Empty.Version); } catch (ActorRefusedException) { await stock.Put(1); }
         return await ContinueWith(order);
         """)]
     [InlineData("""

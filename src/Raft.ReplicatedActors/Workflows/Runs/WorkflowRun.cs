@@ -21,13 +21,13 @@ internal sealed class WorkflowRun
     private readonly MethodThread _thread;
     private readonly Dictionary<int, StepRequest> _open = [];
     private readonly Dictionary<string, int> _children = new(StringComparer.Ordinal);
+    private readonly HashSet<Guid> _ids = [];
     private readonly Stack<Func<Task>> _undo = new();
     private AsyncServiceScope? _scope;
 
     /// <summary>The run itself, and the attempts whose functions may use its services.</summary>
     private int _users = 1;
     private int _requests;
-    private int _ids;
     private bool _isCancelled;
     private bool _isUndoing;
 
@@ -136,7 +136,12 @@ internal sealed class WorkflowRun
         return refusal;
     }
 
-    public Guid NewGuid() => new(RecordIds.Hash($"{_run} id {++_ids}").Span);
+    /// <summary>The history has no ids, so one that went by its position would change unnoticed with a deploy.</summary>
+    public Guid NewGuid(string name)
+    {
+        var id = new Guid(RecordIds.Hash($"{_run} id {name}").Span);
+        return _ids.Add(id) ? id : throw Refuse($"asks for the id '{name}' twice in one run: give each a name of its own");
+    }
 
     public string NewChildName(string child)
     {

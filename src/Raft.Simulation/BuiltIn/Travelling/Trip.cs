@@ -152,7 +152,7 @@ internal sealed class Trip(Agency agency, Provider provider, TimeProvider time) 
     {
         try
         {
-            return NewGuid() != Guid.Empty;
+            return UtcNow != default;
         }
         catch (ActorDefinitionException)
         {

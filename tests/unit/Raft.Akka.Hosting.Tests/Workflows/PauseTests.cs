@@ -20,6 +20,7 @@ public sealed class PauseTests
         ["has more than 10000 steps"] = w => Task.WhenAll(Enumerable.Range(0, 10_001).Select(i => w.Do("a", item: i))),
         ["asks for the step 'a' twice in one run"] = w => Task.WhenAll(w.Do("a"), w.Do("a")),
         ["asks for the step 'a' for 'x' twice in one run"] = w => Task.WhenAll(w.Do("a", item: "x"), w.Do("a", item: "x")),
+        ["asks for the id 'a' twice in one run"] = w => Task.FromResult((w.NewGuid("a"), w.NewGuid("a"))),
         ["an item that does not have 1 to 200 characters"] = w => w.Do("a", item: ""),
         ["returns a task without awaiting it"] = w => w.Work("a", _ => Task.FromResult(Task.CompletedTask)),
         ["which no signal is exactly"] = w => w.Wait<IDisposable>(),

@@ -146,15 +146,34 @@ public sealed class RunTests
     });
 
     [Fact]
+    public void An_id_stays_the_same_when_a_deploy_draws_another_before_it()
+    {
+        var (seen, isNewBuild) = (new List<Guid>(), false);
+        new Play(async (w, _) =>
+        {
+            if (isNewBuild) w.NewGuid("trace");
+            seen.Add(w.NewGuid("order"));
+            await w.Sleep(3);
+            return "";
+        }).Test(async (test, flow) =>
+        {
+            isNewBuild = true;
+            await test.AdvanceAsync(4 * Day);
+            await flow.ReasonAsync(WorkflowStatus.Done);
+            Assert.Equal((true, 1), (seen.Count > 1, seen.Distinct().Count()));
+        });
+    }
+
+    [Fact]
     public void The_date_and_new_ids_are_the_same_in_each_replay()
     {
         var seen = new HashSet<string>();
         new Play(async (w, _) =>
         {
             var before = w.UtcNow;
-            seen.Add($"{before:O} {w.NewGuid()}");
+            seen.Add($"{before:O} {w.NewGuid("first")}");
             await w.Sleep(3);
-            seen.Add($"{w.UtcNow:O} {w.NewGuid()}");
+            seen.Add($"{w.UtcNow:O} {w.NewGuid("second")}");
             await w.Do("a");
             return $"{(w.UtcNow - before).Days}";
         }).Test(async (test, flow) =>

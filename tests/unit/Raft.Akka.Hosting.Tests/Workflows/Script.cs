@@ -14,7 +14,7 @@ public sealed class Script(Stage stage) : Workflow<int, string>
 
     public IShelf Shelf => Get<IShelf>("shelf");
 
-    public new Guid NewGuid() => base.NewGuid();
+    public new Guid NewGuid(string name) => base.NewGuid(name);
 
     /// <summary>A step that notes its name in the stage, after some virtual time.</summary>
     public Task<string> Do(string name, double seconds = 0, Action? then = null, RetryPolicy? retry = null, object? item = null)
