@@ -27,7 +27,7 @@ public sealed class RaftBuilder
 
     internal RaftBuilder(IServiceCollection services, ServiceSettings settings, string application)
     {
-        (_services, _isClient) = (services, settings.IsClient);
+        (_services, _isClient, _actors.IsOfClient) = (services, settings.IsClient, settings.IsClient);
         if (Find(application) is not { } assembly) return;
         if (settings.IsClient) _actors.Workers = _actors.Workers.WithThoseIn(assembly);
         else _actors.AddFrom(assembly);

@@ -10,6 +10,9 @@ namespace Raft.ReplicatedActors;
 /// <param name="Full">The unique name, with namespaces and enclosing classes: <c>Shop.Put&lt;Shop.Order&gt;</c>.</param>
 internal sealed record StoredName(string Short, string Local, string Full)
 {
+    /// <summary>Begins the full name of a type without a namespace, except where that is a type argument.</summary>
+    public const string Global = "global::";
+
     private static readonly ConcurrentDictionary<Type, StoredName> Known = new();
     private static readonly Regex Qualifiers = new("[^<>,]*[.:]");
     private static readonly Regex Arity = new("`[0-9]+$");
@@ -22,7 +25,7 @@ internal sealed record StoredName(string Short, string Local, string Full)
     {
         // Only a [StoredName] claims a bare name, which earlier releases wrote for any class of that name.
         var name = Compose(unknown);
-        return name.Full == unknown.Name && !IsGiven(unknown) ? name with { Full = $"global::{name.Full}" } : name;
+        return name.Full == unknown.Name && !IsGiven(unknown) ? name with { Full = Global + name.Full } : name;
     });
 
     /// <summary>Returns the local name of a type that is known only by its full name.</summary>

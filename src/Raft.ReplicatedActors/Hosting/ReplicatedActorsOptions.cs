@@ -340,6 +340,9 @@ public sealed class ReplicatedActorsOptions
 
     internal WorkerKinds Workers { get; set; } = WorkerKinds.None;
 
+    /// <summary>Whether they are a client's, which adds no actors but may run the code that gives a node their options.</summary>
+    internal bool IsOfClient { get; set; }
+
     internal bool HasActors => _kinds.Count > 0 || Workers.All.Count > 0;
 
     internal IReadOnlyList<NamedProjection> Projections => _projections;
@@ -389,7 +392,7 @@ public sealed class ReplicatedActorsOptions
     /// <summary>A later <c>Add</c> must not replace a kind that has options of its own.</summary>
     private ActorKind AddedBefore(string method, Type actor)
     {
-        var kind = _kinds.Find(kind => kind.Actor == actor)
+        var kind = _kinds.Find(kind => kind.Actor == actor) ?? (IsOfClient ? ActorKind.Of(actor) : null)
             ?? throw new ActorDefinitionException($"Call Add<{actor.Name}>() before {method}<{actor.Name}>(…).");
         kind.IsDiscovered = false;
         return kind;

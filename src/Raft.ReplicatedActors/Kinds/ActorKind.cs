@@ -27,6 +27,10 @@ internal sealed class ActorKind
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
         TopicEvents = _byType.Keys.FirstOrDefault(type => type.IsAssignableTo(typeof(IPublishCall)))?.GenericTypeArguments[0];
         if (TopicEvents is not null) _derived = new DerivedEvents(actor, _byType.Values, []);
+        if (_byType.Keys.Select(EventWrapper.EventOf).Append(TopicEvents).OfType<Type>().Select(Nullable.GetUnderlyingType)
+            .FirstOrDefault(type => type is not null) is { } plain)
+            throw new ActorDefinitionException(
+                $"{actor.Name} would get no events of {plain.Name}?, because an event is never null: remove the question mark.");
     }
 
     /// <summary>The class; in a client, it may be an interface.</summary>
@@ -208,5 +212,6 @@ internal sealed class ActorKind
         : throw new ActorDefinitionException($"{Name} does not handle {message.Name}: add a method Handle({message.Name}).");
 
     /// <summary>Returns the handler of a message in the log; null if this program has none.</summary>
-    public MessageHandler? Find(string message, string full = "") => _byName.Find(message, full) ?? _derived?.Find(full);
+    public MessageHandler? Find(string message, string full = "") =>
+        _byName.Find(message, full) ?? _derived?.Find(full.Length > 0 ? full : message);
 }

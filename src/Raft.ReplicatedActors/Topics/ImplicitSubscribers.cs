@@ -38,6 +38,10 @@ internal static class ImplicitSubscribers
         }
     }
 
+    /// <summary>Whether an actor is one of those of a job's topic.</summary>
+    public static bool Has(ActorJob job, string kind, string name) =>
+        name == job.Call.Name && job.Kind.ImplicitSubscribers.Any(one => one.Kind.Name == kind);
+
     /// <summary>Whether an event of a topic can be of the type that a subscriber names.</summary>
     public static bool MayGet(ActorKind topic, Type wanted) => topic.TopicEvents is { } published
         && (wanted.IsAssignableFrom(published) || published.IsAssignableFrom(wanted)

@@ -30,7 +30,12 @@ internal readonly struct TopicSubscribers(ActorJob job, TopicState state)
         var audience = own.Find(one => one.FullType == full)
             ?? own.Find(one => handler is not null && known!.Find(one.Type, one.FullType) == handler);
         if (change.IsOn) return Begin(audience ?? NewAudience(kind, full, handler, change), name, change);
-        if (audience is not null) End(Audience.KeyOf(audience.Number, name));
+        var key = audience is null ? null : Audience.KeyOf(audience.Number, name);
+        if (key is not null && state.Subscribers.ContainsKey(key)) End(key);
+        else if (ImplicitSubscribers.Has(job, kind, name))
+            throw new ActorDefinitionException(
+                $"{kind} '{name}' subscribes to {job.Kind.Name} by its name, so it can't unsubscribe: ignore the events, or "
+                + "subscribe explicitly instead.");
         return change;
     }
 

@@ -230,7 +230,7 @@ internal abstract class HandlerJob(
     /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
     protected virtual bool MayDelete => false;
 
-    private bool HasFilters => !scheduler.Host.Filters.IsEmpty && !Handler.IsUnfiltered;
+    private bool HasFilters => !scheduler.Host.Filters.IsEmpty && !Handler.IsUnfiltered && !SubscriptionEnds.IsOne(call);
 
     private bool FollowsDeactivation => !IsQuery && Kind.Factory.Hooks.HasDeactivation;
 

@@ -98,8 +98,8 @@ internal static class Subscribers
     public static EventWrapper? WrapperOf(HandlerJob job, string kind, string type, string full, Type value)
     {
         // A class may have moved since the subscription began, so its local name counts if no full one fits.
-        var all = EventWrapper.AllOf(value);
-        var wrapper = Array.Find(all, one => StoredName.Of(one.Message).Full == full)
+        var (all, own) = (EventWrapper.AllOf(value), full.Replace(StoredName.Global, "", StringComparison.Ordinal));
+        var wrapper = Array.Find(all, one => StoredName.Of(one.Message).Full == own)
             ?? Array.Find(all, one => StoredName.Of(one.Message).Local == StoredName.LocalOf(full) && one.HasNoNamesake);
         if (wrapper is null) RequireUnrelated(job, kind, type, full, value);
         return wrapper;

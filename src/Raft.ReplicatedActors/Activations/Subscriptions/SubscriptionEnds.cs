@@ -26,6 +26,9 @@ internal static class SubscriptionEnds
         }
     }
 
+    /// <summary>Whether a call is such a message. No filter sees it, since a refusal would keep the subscription.</summary>
+    public static bool IsOne(Call call) => call is { IfExists: true, Type: ChangeSubscription.Name };
+
     /// <summary>Returns the step of such a message; null if its subscription has ended, or another one has replaced it.</summary>
     public static ActorStep? StepOf(HandlerJob job, string sender, long id) =>
         (job.Before?.Reminders ?? [])

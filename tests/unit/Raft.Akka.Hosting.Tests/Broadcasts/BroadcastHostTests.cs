@@ -65,6 +65,11 @@ public sealed class BroadcastHostTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public void A_client_accepts_the_options_that_its_program_has_for_the_actors_of_a_node() => Assert.Null(Record.Exception(
+        () => Service.Builder(_root, "Production", $"Contacts={Members(1)}")
+            .UseRaft(raft => raft.AddActors(actors => actors.PlaceBy<Speaker>(name => name).Retry<Speaker>(RetryPolicy.Never)))));
+
+    [Fact]
     public async Task The_filters_of_the_nodes_guard_a_client_that_has_none()
     {
         await NodeAsync(1, of: 1);

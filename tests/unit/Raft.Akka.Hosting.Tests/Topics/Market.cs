@@ -39,6 +39,8 @@ public interface ITicker : IActor
 {
     Task Follow();
 
+    Task Leave();
+
     [ReadOnly]
     Task<string[]> Seen();
 }
@@ -82,6 +84,8 @@ public sealed class Dealer
 public sealed class Ticker : ReplicatedActor<List<string>>, ITicker, IActorSubscriber<Quoted>, IActorSubscriber<INews>
 {
     public Task Follow() => Context.SubscribeAsync<Quoted>(Context.Get<INewsTopic>(Context.Name));
+
+    public Task Leave() => Context.UnsubscribeAsync<Quoted>(Context.Get<INewsTopic>(Context.Name));
 
     public async Task<string[]> Seen() => [.. State];
 

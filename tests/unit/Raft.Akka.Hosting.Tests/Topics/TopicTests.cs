@@ -19,6 +19,14 @@ public sealed class TopicTests
         Task<int> Count();
     }
 
+    public interface IReader : IActor
+    {
+        Task Follow();
+
+        [ReadOnly]
+        Task<string> Last();
+    }
+
     public interface IChatty : ITopic<string>
     {
         Task Shout();
@@ -206,10 +214,11 @@ public sealed class TopicTests
 
     [Fact]
     public void The_end_of_a_deleted_subscribers_row_spares_that_of_its_successor() =>
-        Host(new FailsOneEnd()).Test(async test =>
+        Host(new FailsFirstEvent()).Test(async test =>
         {
             var ann = test.Actors.Get<IDealer>("ann");
             await ann.Follow("gold");
+            await ann.Quote("gold", [0]);
             await ann.Quit();
 
             await ann.Follow("gold");
@@ -217,7 +226,45 @@ public sealed class TopicTests
             await test.Actors.Gold().PublishAsync(new Quoted(1));
             await test.SettleAsync();
 
-            Assert.Equal(Market.Prices(1), await ann.Seen());
+            Assert.Equal(Market.Prices(0, 1), await ann.Seen());
+        });
+
+    [Fact]
+    public void No_filter_keeps_the_subscription_of_a_deleted_actor() => Host(new RefusesEnds()).Test(async test =>
+    {
+        var ann = test.Actors.Get<IDealer>("ann");
+        await ann.Follow("gold");
+        await Assert.ThrowsAsync<ActorRefusedException>(() => ann.Follow("gold", isOn: false));
+
+        await ann.Quit();
+        await test.SettleAsync();
+
+        Assert.Null(await Record.ExceptionAsync(() => test.Actors.Gold().DeleteAsync()));
+    });
+
+    [Fact]
+    public void An_implicit_subscriber_is_told_that_it_cannot_unsubscribe() => Host().Test(async test =>
+    {
+        var ticker = test.Actors.Get<ITicker>("a");
+        await ticker.Follow();
+        await ticker.Leave();
+
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(ticker.Leave);
+
+        Assert.Contains("subscribes to Wire by its name", failure.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Events_without_a_namespace_arrive_although_others_have_their_names() =>
+        Simulate.Actors(actors => actors.Add<Bulletins>().Add<Reader>()).Test(async test =>
+        {
+            var reader = test.Actors.Get<IReader>("a");
+            await reader.Follow();
+
+            await test.Actors.Get<ITopic<global::INews>>("a").PublishAsync(new Bulletin("rain"));
+            await test.SettleAsync();
+
+            Assert.Equal("rain", await reader.Last());
         });
 
     [Fact]
@@ -278,6 +325,7 @@ public sealed class TopicTests
             Assert.Throws<ActorDefinitionException>(() => Simulate.Actors(add).Test(_ => Task.CompletedTask)).Message;
 
         Assert.Contains("no handlers or hooks of its own", Why(actors => actors.Add<Chatty>()), StringComparison.Ordinal);
+        Assert.Contains("remove the question mark", Why(actors => actors.Add<Maybes>()), StringComparison.Ordinal);
         Assert.Contains("Quotes is not known", Why(actors => actors.Add<Order>()), StringComparison.Ordinal);
         Assert.Equal(
             "Deaf must implement IActorSubscriber<Quoted> to subscribe to Quotes.",
@@ -334,13 +382,35 @@ public sealed class TopicTests
         public async Task Shout() => Context.Publish("past the subscribers");
     }
 
-    private sealed class FailsOneEnd : IActorFilter
+    public sealed class Maybes : Topic<int?>;
+
+    public sealed class Bulletins : Topic<global::INews>;
+
+    public sealed class Reader : ReplicatedActor<string>, IReader, IActorSubscriber<global::INews>
     {
-        private int _ends;
+        public Task Follow() => Context.SubscribeAsync<global::INews>(Context.Get<ITopic<global::INews>>(Context.Name));
+
+        public async Task<string> Last() => State;
+
+        public async Task OnEventAsync(global::INews value) => State = ((Bulletin)value).Text;
+    }
+
+    /// <summary>The later messages of its publisher wait behind it.</summary>
+    private sealed class FailsFirstEvent : IActorFilter
+    {
+        private int _events;
 
         public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
-            $"{message.Body}".Contains("IsOn = False", StringComparison.Ordinal) && ++_ends == 1
+            message.Method?.Name == nameof(ITopic<>.PublishAsync) && ++_events == 1
                 ? throw new InvalidOperationException("Not now.")
+                : proceed();
+    }
+
+    private sealed class RefusesEnds : IActorFilter
+    {
+        public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
+            $"{message.Body}".Contains("IsOn = False", StringComparison.Ordinal)
+                ? throw new ActorRefusedException("No.")
                 : proceed();
     }
 
