@@ -42,8 +42,8 @@ public abstract class StatelessWorker
 }
 
 /// <summary>
-/// Sets how many objects of a <see cref="StatelessWorker"/> a process keeps for each key. The default is its number of
-/// processors.
+/// Sets how many objects of a <see cref="StatelessWorker"/> a process has at most for each key. Without it there is one for each
+/// processor, and further ones where a call might otherwise wait for itself.
 /// </summary>
 /// <param name="count">The number, 1 or more.</param>
 [AttributeUsage(AttributeTargets.Class)]

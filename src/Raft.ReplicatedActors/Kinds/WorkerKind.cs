@@ -15,7 +15,7 @@ internal sealed class WorkerKind
     {
         (Class, Name) = (worker, StoredName.Of(worker).Local);
         Interfaces = [.. ActorInterface.AllOf(worker).Select(one => one.Type)];
-        MaxObjects = worker.GetCustomAttribute<MaxWorkersAttribute>()?.Count ?? Environment.ProcessorCount;
+        MaxObjects = worker.GetCustomAttribute<MaxWorkersAttribute>()?.Count;
         _methods = ActorInterface.AllOf(worker).SelectMany(one => one.Methods)
             .ToDictionary(one => one.Message, one => MethodOf(one.Method, one.Message));
         if (_methods.Count == 0)
@@ -39,8 +39,8 @@ internal sealed class WorkerKind
 
     public Type[] Interfaces { get; }
 
-    /// <inheritdoc cref="MaxWorkersAttribute.Count"/>
-    public int MaxObjects { get; }
+    /// <summary>The count of its <see cref="MaxWorkersAttribute"/>; null without one.</summary>
+    public int? MaxObjects { get; }
 
     /// <summary>The types of its messages and results.</summary>
     public IEnumerable<Type> Types => _methods.Values.SelectMany(method => method.Types);

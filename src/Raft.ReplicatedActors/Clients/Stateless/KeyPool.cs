@@ -5,10 +5,11 @@ namespace Raft.ReplicatedActors.Clients.Stateless;
 /// <summary>The objects and the calls of one key of a stateless worker. Its <see cref="KeyPools"/> lock it.</summary>
 internal sealed class KeyPool
 {
-    /// <summary>The number of calls that may run beyond the limit.</summary>
+    /// <summary>The number of calls that may run beyond the default limit.</summary>
     public const int MaxExtras = 1024;
 
     private readonly int _maxObjects;
+    private readonly int _maxExtras;
     private readonly LinkedList<WorkerCall> _waiting = [];
     private readonly LinkedList<WorkerCall> _running = [];
 
@@ -20,7 +21,8 @@ internal sealed class KeyPool
     /// <summary>The running calls that wait for an actor or a worker.</summary>
     private int _blocked;
 
-    public KeyPool(string name, int maxObjects) => (Name, _maxObjects, Node) = (name, maxObjects, new(this));
+    public KeyPool(string name, int maxObjects, bool mayGrow) =>
+        (Name, _maxObjects, _maxExtras, Node) = (name, maxObjects, mayGrow ? MaxExtras : 0, new(this));
 
     public string Name { get; }
 
@@ -41,7 +43,7 @@ internal sealed class KeyPool
     /// If every running call waits for an actor or a worker, that may be the one which a nested call keeps busy. As long as one
     /// does not, it will end or begin such a wait by itself.
     /// </summary>
-    private bool MayDeadlock => _blocked == _running.Count && _extras < MaxExtras;
+    private bool MayDeadlock => _blocked == _running.Count && _extras < _maxExtras;
 
     public bool CanRun(WorkerCall call) => HasRoom || (call.IsNested && MayDeadlock);
 

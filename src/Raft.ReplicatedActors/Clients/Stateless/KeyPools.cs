@@ -26,6 +26,9 @@ internal sealed class KeyPools(WorkerKind kind, WorkerHost host)
     /// <summary>The pools without calls; the first has had none for the longest time.</summary>
     private readonly LinkedList<KeyPool> _idle = [];
     private readonly TimeSpan _pause = TimeSpan.FromTicks(Math.Max(host.TimeLimit.Ticks / LooksPerLimit, ShortestPause.Ticks));
+
+    /// <summary>A seed must repeat on any machine.</summary>
+    private readonly int _size = kind.MaxObjects ?? Math.Max(2, host.Simulation is null ? Environment.ProcessorCount : 0);
     private bool _isWatching;
     private bool _isStopped;
 
@@ -43,7 +46,7 @@ internal sealed class KeyPools(WorkerKind kind, WorkerHost host)
             var pool = _pools.GetValueOrDefault(call.Name);
             if (isRefusable && pool is not { HasCalls: true } && _pools.Count - _idle.Count >= MaxBusyKeys)
                 throw Overloaded($"{MaxBusyKeys} keys of the stateless worker {kind.Name} are busy");
-            if (pool is null) _pools.Add(call.Name, pool = new KeyPool(call.Name, kind.MaxObjects));
+            if (pool is null) _pools.Add(call.Name, pool = new KeyPool(call.Name, _size, mayGrow: kind.MaxObjects is null));
             else if (!pool.HasCalls) _idle.Remove(pool.Node);
             call.Pool = pool;
             if (pool.CanRun(call)) pool.Run(call);

@@ -15,7 +15,6 @@ public sealed class WorkerGuide
 
     public interface IPricer : IActor { Task<decimal> Price(string product); }
 
-    [MaxWorkers(4)]
     public sealed class Pricer(IRates rates) : StatelessWorker, IPricer
     {
         private decimal? _rate;

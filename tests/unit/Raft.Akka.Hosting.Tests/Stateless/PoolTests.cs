@@ -1,5 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Clients.Stateless;
+using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Stateless;
 
@@ -9,6 +11,11 @@ public sealed class PoolTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Office _office = new();
+
+    public interface ITally : IActor
+    {
+        Task<int> Count();
+    }
 
     [Fact]
     public void Each_key_runs_as_many_calls_at_once_as_its_limit_and_each_object_one() => _office.Simulated().Test(async test =>
@@ -205,4 +212,24 @@ public sealed class PoolTests
             Assert.Equal(2, await test.Actors.Get<IPurse>("ann").Read());
             Assert.Empty(test.Failures);
         });
+
+    [Fact]
+    public void A_limit_that_the_class_sets_holds_for_handlers_too() => Simulate
+        .Actors(actors => actors.AddWorker<Tally>().Add<Purse>()).Services(services => services.AddSingleton(_office))
+        .Test(async test =>
+        {
+            _office.Act = async (context, _) => $"{await context.Get<ITally>("a").Count()}";
+
+            var counts = await Task.WhenAll("abcde".Select(name => test.Actors.Get<IPurse>($"{name}").Act("")));
+
+            Assert.Equal("12345", string.Concat(counts.Order(StringComparer.Ordinal)));
+        });
+
+    [MaxWorkers(1)]
+    public sealed class Tally : StatelessWorker, ITally
+    {
+        private int _count;
+
+        public async Task<int> Count() => await Actors.Get<IPurse>("other").Read() + ++_count;
+    }
 }

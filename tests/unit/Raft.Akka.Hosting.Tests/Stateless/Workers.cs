@@ -78,7 +78,6 @@ public sealed class Office
         });
 }
 
-[MaxWorkers(2)]
 public sealed class Clerk(Office office, TimeProvider time) : StatelessWorker, IClerk, IDisposable
 {
     private readonly List<int> _collected = [];
