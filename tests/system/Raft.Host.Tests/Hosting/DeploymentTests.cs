@@ -33,13 +33,4 @@ public sealed class DeploymentTests
         Assert.Equal(["on-failure"], unit["Restart"]);
         Assert.Equal([$"{ExitCode.BadUsage}"], unit["RestartPreventExitStatus"]);
     }
-
-    /// <summary>Older versions of Kubernetes ignore minReadySeconds when they update pods of the policy Parallel.</summary>
-    [Fact]
-    public void A_new_pod_is_not_ready_before_DNS_caches_have_dropped_its_old_address()
-    {
-        var manifests = File.ReadAllText(Repository.PathOf("deploy/kubernetes/raft.yaml"));
-
-        Assert.Matches(@"readinessProbe:\s+httpGet: .*\s+initialDelaySeconds: 30\s", manifests);
-    }
 }

@@ -215,7 +215,8 @@ public sealed class PoolTests
 
     [Fact]
     public void A_limit_that_the_class_sets_holds_for_handlers_too() => Simulate
-        .Actors(actors => actors.AddWorker<Tally>().Add<Purse>()).Services(services => services.AddSingleton(_office))
+        .Actors(actors => actors.AddWorker<Tally>().Add<Purse>().PlaceBy<Purse>(_ => "all"))
+        .Services(services => services.AddSingleton(_office))
         .Test(async test =>
         {
             _office.Act = async (context, _) => $"{await context.Get<ITally>("a").Count()}";
