@@ -1,8 +1,8 @@
 namespace Raft.ReplicatedActors.Collections;
 
 /// <summary>
-/// Tells a collection whose rows the calling code may use. A collection does not keep that, because a state can outlive the
-/// handler that has read it.
+/// Gives a stored collection the rows of the handler that is running. The collection asks at each use, because its state object
+/// can outlive the handler that has read it.
 /// </summary>
 internal static class RowScopes
 {

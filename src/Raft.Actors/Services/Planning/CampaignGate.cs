@@ -6,9 +6,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>
-/// Keeps the replicas of a process that was given up from electing a leader among themselves when it returns. No replica
-/// campaigns until the process has asked the others which groups were recovered, and none of a superseded cluster ever does. They
-/// follow a leader and vote meanwhile (docs/design/group-recovery.md). Thread-safe.
+/// Decides whether a replica may start an election. While this process was down, an operator may have recovered its groups
+/// without it, and its old replicas must not elect a second leader. So none campaigns until the process has asked the others
+/// about recoveries, and a replaced one never does. They still follow and vote (docs/design/group-recovery.md). Thread-safe.
 /// </summary>
 internal sealed class CampaignGate
 {
