@@ -242,6 +242,8 @@ internal sealed class WorkflowTurn(ActorJob job, WorkflowState state, LoadedRun?
         {
             state.Status = Method.UndoReason is null ? WorkflowStatus.Running : WorkflowStatus.Undoing;
             var why = Method.IsStopping ? $"{Method.UndoReason} {History.DescribeWaitForChild()}".Trim() : "";
+            if (why is "" && Method.IsStopping && History.Open.FirstOrDefault(step => step.HasAttempts) is { } open)
+                why = $"It is cancelled, and waits for the outcome of step {open.Number}, {open.Began.Describe()}.";
             state.Reason = why is "" ? null : ErrorTexts.Shortened(why);
         }
     }

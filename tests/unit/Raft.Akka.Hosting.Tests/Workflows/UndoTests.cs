@@ -8,6 +8,17 @@ public sealed class UndoTests
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     [Fact]
+    public void A_cancelled_workflow_says_for_which_step_it_waits() => new Play((w, _) => w.Do("a", seconds: 20))
+        .Test(async (_, flow) =>
+        {
+            await flow.CancelAsync();
+
+            Assert.Equal(
+                "It is cancelled, and waits for the outcome of step 1, the step 'a'.",
+                await flow.ReasonAsync(WorkflowStatus.Running));
+        });
+
+    [Fact]
     public void A_refusal_runs_the_undo_actions_in_reverse_and_reaches_the_caller()
     {
         var play = new Play(async (w, _) =>
