@@ -41,7 +41,7 @@ internal sealed class BroadcastWatch<TMessage>(
 
         stop.ThrowIfCancellationRequested();
         cancellationToken.ThrowIfCancellationRequested();
-        if (!_ended.IsCancellationRequested) throw BroadcastHub.Stopped();
+        if (!_ended.IsCancellationRequested) throw StoppedWatch.Of(cause: null);
     }
 
     public void Dispose()
@@ -78,10 +78,11 @@ internal sealed class BroadcastWatch<TMessage>(
                     if (_reader is { } reader) port.Hub.Unwatch(reader);
                 }
             }
-            catch
+            catch (Exception e)
             {
                 Dispose();
                 stop.ThrowIfCancellationRequested();
+                if (e is ObjectDisposedException { ObjectName: nameof(IActorClient) }) throw StoppedWatch.Of(e);
                 throw;
             }
         }

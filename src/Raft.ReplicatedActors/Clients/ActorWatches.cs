@@ -113,6 +113,10 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
             {
                 return await ask(cursor.NextQuery(Wait), cancellationToken).ConfigureAwait(false);
             }
+            catch (ObjectDisposedException e) when (e.ObjectName == typeof(RaftClient).FullName)
+            {
+                throw StoppedWatch.Of(e);
+            }
             catch (RaftClientException e)
                 when (e is not RequestRefusedException && cursor.Position is not null && clock() - began < MaxOutage)
             {

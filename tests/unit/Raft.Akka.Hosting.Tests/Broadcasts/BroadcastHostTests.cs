@@ -100,9 +100,12 @@ public sealed class BroadcastHostTests : IAsyncLifetime, IDisposable
         for (var i = 0; i < 11; i++) await node.Actors.SayAsync(new string('x', 100_000), "idle");
         Assert.InRange(Measure("raft.actor.broadcast.sent"), 31, long.MaxValue);
         Assert.Equal(1, Measure("raft.actor.broadcast.dropped"));
-        var reading = idle.CountAsync().AsTask();
+        var events = node.Actors.Get<ISpeaker>("a").WatchAsync<Said>();
+        await events.GetStartAsync();
+        Task[] readings = [idle.CountAsync().AsTask(), events.CountAsync().AsTask()];
         await StopAsync(node);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => reading.WaitAsync(Patience));
+        foreach (var reading in readings)
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading.WaitAsync(Patience));
     }
 
     /// <summary>Nothing is repeated: a watch that has started loses nothing.</summary>

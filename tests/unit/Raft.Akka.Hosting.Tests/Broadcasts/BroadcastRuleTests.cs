@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors.Workflows;
 using Raft.Simulation;
@@ -79,20 +80,21 @@ public sealed class BroadcastRuleTests
         });
 
     [Fact]
-    public void A_tick_tells_of_no_state_before_its_commit() => Host.Test(async test =>
+    public void A_tick_tells_of_no_state_before_its_commit() => Host.WithFailovers(new SeedRange(1, 1)).Test(async test =>
     {
         var (watch, speaker) = (await test.Actors.StartedAsync<Said>(), test.Actors.Get<ISpeaker>("a"));
-        await speaker.StartTicking();
 
-        for (var i = 0; i < 100; i++) await speaker.Count();
-
-        var (heard, committed) = (await watch.EndAsync(test.Actors), "0");
-        Assert.Contains(heard, text => text.StartsWith("tick", StringComparison.Ordinal));
-        foreach (var words in heard.Select(text => text.Split(' ')))
+        // Only a commit on several nodes takes long enough for a tick. A failover ends the timer.
+        for (var i = 0; i < 10; i++)
         {
-            if (words[0] == "count") committed = words[1];
-            Assert.Equal(committed, words[1]);
+            await speaker.StartTicking();
+            await speaker.Count();
         }
+
+        var heard = (await watch.EndAsync(test.Actors)).Select(text => text.Split(' '))
+            .Select(words => (Count: int.Parse(words[1], CultureInfo.InvariantCulture), IsTick: words[0] == "tick")).ToArray();
+        Assert.Contains(heard, one => one.IsTick);
+        Assert.Equal(heard.Order(), heard);
     });
 
     [Fact]
