@@ -18,11 +18,14 @@ internal abstract class RunningWorker
     public abstract bool IsEnded { get; }
 
     /// <summary>The calling code waits for an actor or a worker, until it disposes of the result.</summary>
+    /// <param name="isInjected">
+    /// Whether it uses the application's client. That serves also a singleton's loop which a worker has happened to start.
+    /// </param>
     /// <inheritdoc cref="RequireCaller" path="/exception"/>
-    public static Wait BeginWait()
+    public static Wait BeginWait(bool isInjected)
     {
         var running = Current;
-        running?.RequireCaller();
+        if (!isInjected) running?.RequireCaller();
         running?.OnWaitBegun();
         return new Wait(running);
     }
@@ -32,7 +35,7 @@ internal abstract class RunningWorker
     /// <exception cref="ActorDefinitionException">It belongs to a worker.</exception>
     public static void RequireNone(string what)
     {
-        if (Current is { } running)
+        if (Current is { IsEnded: false } running)
             throw new ActorDefinitionException(
                 $"The stateless worker {running.Class} can't {what}: leave that to its caller, or to a BackgroundService.");
     }

@@ -27,7 +27,7 @@ public abstract class StatelessWorker
     /// <exception cref="InvalidOperationException">No call is running, or a unit test has not set it.</exception>
     public IActorClient Actors
     {
-        get => _isInPool && RunningWorker.Current is null
+        get => _isInPool && RunningWorker.Current is not { IsEnded: false }
             ? throw new InvalidOperationException(
                 $"{GetType().Name} has its Actors only during a call. Its object can end at any time, so keep what must not be "
                 + "lost in an actor.")

@@ -21,7 +21,7 @@ internal sealed class Broadcast<TMessage>(IActorClient client, BroadcastPort? po
     public Task SendAsync(TMessage message, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(message);
-        RunningWorker.Current?.RequireCaller();
+        if (!isInjected) RunningWorker.Current?.RequireCaller();
         if (Caller() is not { } handler) return Port.PassAsync(_key, Type.Write(_key, message), cancellationToken);
         if (isInjected)
             throw new ActorDefinitionException(
@@ -33,7 +33,7 @@ internal sealed class Broadcast<TMessage>(IActorClient client, BroadcastPort? po
 
     public IBroadcastWatch<TMessage> WatchAsync(CancellationToken cancellationToken)
     {
-        RunningWorker.RequireNone("watch a broadcast");
+        if (!isInjected) RunningWorker.RequireNone("watch a broadcast");
         if (Caller() is { } handler)
             throw new ActorDefinitionException(
                 $"{handler.ActorClass.Name}.{handler.Signature} can't watch a broadcast: let the sender call the actor.");

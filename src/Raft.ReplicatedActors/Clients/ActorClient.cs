@@ -93,7 +93,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var kind = catalog.KindOf(Callee<TActor>.Type);
-        using var wait = RunningWorker.BeginWait();
+        using var wait = RunningWorker.BeginWait(IsInjected);
         Handler?.OnCallThrough(this, isMessage: false);
         if (OfHandler?.JoinsReading(kind, name) == true)
         {
@@ -279,9 +279,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         if (catalog.FindWorker(Callee<TActor>.Type) is { } worker)
-            return await Workers!.CallAsync<T>(worker, name, message, key, new(this), cancellationToken)
+            return await Workers!.CallAsync<T>(worker, name, message, key, new(this, IsInjected), cancellationToken)
                 .ConfigureAwait(InHandler || Workers.IsSimulated);
-        using var wait = RunningWorker.BeginWait();
+        using var wait = RunningWorker.BeginWait(IsInjected);
         try
         {
             var result = await CallAsync<TActor>(name, message, key, consistency, cancellationToken).ConfigureAwait(InHandler);
@@ -497,7 +497,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         var ask = FilteredReads.Watching(Filters, catalog.KindOf(Callee<TActor>.Type).Actor, name, AskingFor<TActor>(name));
         return (query, stop) =>
         {
-            RunningWorker.RequireNone("watch an actor");
+            if (!IsInjected) RunningWorker.RequireNone("watch an actor");
             Handler?.RequireNoTransaction("a watch", "watch outside of it, or have it ask the actor with ReadAsync");
             return ask(query, stop);
         };

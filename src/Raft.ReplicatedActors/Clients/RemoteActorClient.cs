@@ -157,7 +157,7 @@ internal sealed class RemoteActorClient : IActorClient, IStateSource, IHasCatalo
     /// <returns>Null unless the callee is a stateless worker whose class this process has.</returns>
     private Task<T>? RunWorker<TActor, T>(string name, object message, IdempotencyKey? key, CancellationToken stop) =>
         Catalog.FindWorker(Callee<TActor>.Type) is { } worker
-            ? _workers.Value.CallAsync<T>(worker, name, message, key, new(this), stop)
+            ? _workers.Value.CallAsync<T>(worker, name, message, key, new(this, IsInjected: true), stop)
             : null;
 
     private StatelessWorkers OpenWorkers()

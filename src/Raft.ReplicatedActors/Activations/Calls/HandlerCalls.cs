@@ -262,7 +262,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     {
         if (Catalog.FindWorker(Callee<TActor>.Type) is { } worker)
             return await RunAsync<T>(worker, name, message, key, stop).ConfigureAwait(true);
-        using var wait = RunningWorker.BeginWait();
+        using var wait = RunningWorker.BeginWait(isInjected: false);
         try
         {
             var result = await SendAsync<TActor>(name, message, key, consistency, stop).ConfigureAwait(true);
@@ -284,7 +284,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
     {
         RequireOpen();
         var actor = new ActorAddress(job.Call.Kind, job.Call.Name);
-        return Elsewhere().Workers!.CallAsync<T>(worker, name, message, key, new(Client: null, actor), stop);
+        return Elsewhere().Workers!.CallAsync<T>(worker, name, message, key, new(Client: null, IsInjected: false, actor), stop);
     }
 
     /// <summary>A query outside a transaction reads committed state and waits for no handler, so it closes no cycle.</summary>

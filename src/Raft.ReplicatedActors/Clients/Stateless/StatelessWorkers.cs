@@ -33,7 +33,7 @@ internal sealed class StatelessWorkers(WorkerKinds kinds, WorkerHost host) : IDi
         {
             Caller = caller,
         };
-        using var wait = RunningWorker.BeginWait();
+        using var wait = RunningWorker.BeginWait(caller.IsInjected);
         var result = host.Filters.IsEmpty ? MeasureAsync(call, stop) : FilterAsync(call, message, stop);
         return await result.ConfigureAwait(call.KeepsContext);
     }
@@ -80,5 +80,6 @@ internal sealed class StatelessWorkers(WorkerKinds kinds, WorkerHost host) : IDi
 
 /// <summary>Who calls a stateless worker.</summary>
 /// <param name="Client">The client for the references in the result; null for that of the running handler.</param>
+/// <param name="IsInjected">Whether the call goes through the application's client.</param>
 /// <param name="Actor">The actor whose handler calls; null for none.</param>
-internal readonly record struct WorkerCaller(IActorClient? Client, ActorAddress? Actor = null);
+internal readonly record struct WorkerCaller(IActorClient? Client, bool IsInjected, ActorAddress? Actor = null);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Raft.Actors.Clients;
 using Raft.Actors.Formatting;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -77,8 +78,8 @@ internal abstract class WorkerCall : RunningWorker
             throw new OperationCanceledException($"{Class} has exceeded its time, so it can't call actors.");
         if (Phase == WorkerPhase.Ended)
             throw new InvalidOperationException(
-                $"The stateless worker {Class} has returned, so work that it has left running can't call actors: await that "
-                + "work, or leave it to a BackgroundService.");
+                $"The stateless worker {Class} has returned, so work that it has left running can't use its Actors: await "
+                + "that work, or leave it to a BackgroundService.");
         if (Handler is { IsEnded: true } ended)
             throw new InvalidOperationException(
                 $"{ended.ActorClass.Name}.{ended.Signature} has ended, so its stateless worker {Class} can't call actors: await "
@@ -132,7 +133,7 @@ internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMet
 
     /// <summary>Runs the call now, or when it is its turn.</summary>
     /// <param name="span">The caller's span; null if it is not traced.</param>
-    /// <exception cref="Raft.Actors.Clients.OverloadedException">Too many calls wait.</exception>
+    /// <exception cref="OverloadedException">Too many calls wait.</exception>
     /// <exception cref="ActorRefusedException">Too many workers would wait in a row.</exception>
     public Task<TResult> Start(Activity? span)
     {
@@ -199,10 +200,11 @@ internal sealed class WorkerCall<TResult>(KeyPools pools, string name, WorkerMet
     private Task<TResult> FilterAsync() =>
         Host.Filters.IncomingAsync(Describe(message) with { Sender = Caller.Actor }, () => HandleAsync().AsTask());
 
-    /// <summary>Returns what the caller of an actor would get. The answer of another actor keeps its reason.</summary>
+    /// <summary>Returns what the caller of an actor would get. A call of the worker ends as if its caller had made it.</summary>
     private Exception FailureOf(Exception thrown)
     {
-        if (thrown is ActorRefusedException or ActorFailedException || method.Declares(thrown)) return thrown;
+        if (thrown is ActorRefusedException or ActorFailedException or RaftClientException || method.Declares(thrown))
+            return thrown;
         if (!IsEnded && Handler is not { IsEnded: true }) Host.OnFailure(thrown, Key);
         if (thrown is ActorDefinitionException) return new ActorFailedException(thrown.Message);
         var outcome = Outcomes.Failed(

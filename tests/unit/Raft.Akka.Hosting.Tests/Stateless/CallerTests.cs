@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Workflows;
 using Raft.Simulation;
@@ -162,6 +163,36 @@ public sealed class CallerTests
                 await (how == "call" ? purse.Add(1) : hall.SendAsync(new Memo("")));
             }
         });
+
+    [Fact]
+    public void A_loop_that_it_has_started_goes_on_with_the_applications_client() => _office.Simulated().Test(async test =>
+    {
+        Task? loop = null;
+        _office.Job = (own, what, _) =>
+        {
+            loop = AddLaterAsync(own);
+            return Task.FromResult(what);
+        };
+
+        await test.Actors.Get<IClerk>("a").Run("");
+        await loop!;
+
+        Assert.Equal([1], await ReadAsync(test.Actors, "bob"));
+
+        async Task AddLaterAsync(Clerk clerk)
+        {
+            await clerk.Pause(TimeSpan.FromSeconds(1));
+            await test.Actors.Get<IPurse>("bob").Add(1);
+        }
+    });
+
+    [Fact]
+    public void An_unknown_outcome_of_its_call_stays_one() => _office.Simulated().Test(async test =>
+    {
+        _office.Job = (_, what, _) => throw new OutcomeUnknownException(what);
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => test.Actors.Get<IClerk>("a").Run("Perhaps."));
+    });
 
     [Fact]
     public void It_calls_no_actor_once_its_handler_has_ended() => _office.Simulated().Test(async test =>
