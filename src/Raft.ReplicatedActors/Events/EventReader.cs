@@ -12,7 +12,14 @@ internal static class EventReader<TActor, TEvent>
 {
     private static readonly Type Actor = Callee<TActor>.Type;
     private static readonly StoredName Wanted = StoredName.Of(typeof(TEvent));
-    private static readonly Assembly[] Assemblies = [Actor.Assembly, typeof(TEvent).Assembly];
+
+    /// <summary>The interface of topics is the library's, whose own classes are no events of theirs.</summary>
+    private static readonly Assembly[] Assemblies =
+    [
+        (Actor.Assembly == typeof(EventCursor).Assembly && Actor.GenericTypeArguments is [var events] ? events : Actor).Assembly,
+        typeof(TEvent).Assembly,
+    ];
+
     private static readonly Type[] Unlisted = typeof(TEvent).IsAbstract ? [typeof(string)] : [typeof(TEvent), typeof(string)];
 
     /// <summary>Reads an event, unless it is of another type.</summary>

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.ReplicatedActors.Activations.Records;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
@@ -59,6 +60,7 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
         call.ClearRefusal();
         if (job.IsRefusalKept) call.IfRefused = null;
+        call.IfExists |= IsEventOfExplicitSubscriber(job);
         if (sequencer.Records.Keeps(job, isInInbox: true)) call.Awaited.Clear();
         if (job.IsDurable) return call.ToByteString();
 
@@ -68,6 +70,12 @@ internal sealed class MessageKeeper(ActorStore store, CommandSequencer sequencer
         call.Chain.Clear();
         return call.ToByteString();
     }
+
+    /// <summary>A first event may create its subscriber, but once it has found it, only a deletion can make it miss.</summary>
+    private static bool IsEventOfExplicitSubscriber(ActorJob job) =>
+        job.Call is { Sender: { Length: > 0 } sender } call && EventWrapper.EventIn(call.Type) is not null
+        && (job.Before?.Reminders ?? []).Any(one => one.Dated?.Publisher == sender)
+        && job.Catalog.Find(ActorKey.Parse(sender).Kind)?.ImplicitSubscribers.Any(one => one.Kind.Name == call.Kind) != true;
 
     private bool FollowsFailure(ActorJob job) =>
         job.Call.Sender.Length > 0 && store.Inboxes.Of(job.Key).FirstOf(job.Call.Sender) is not null;

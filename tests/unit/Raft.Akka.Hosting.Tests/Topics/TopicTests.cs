@@ -347,6 +347,31 @@ public sealed class TopicTests
             Assert.Equal(Market.Prices(1, 2, 3), await dealers[0].Seen());
         });
 
+    [Fact]
+    public void A_first_event_that_is_retried_does_not_bring_a_deleted_subscriber_back() =>
+        Host(new FailsFor("ann")).Test(async test =>
+        {
+            var ann = test.Actors.Get<IDealer>("ann");
+            await ann.Follow("gold");
+            await test.Actors.Gold().PublishAsync(new Quoted(1));
+            await test.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+            await ann.Quit();
+            await test.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+            Assert.Empty(await ann.Seen());
+        });
+
+    [Fact]
+    public void A_watcher_of_any_object_finds_the_classes_beside_the_type_of_the_topics_events() => Host().Test(async test =>
+    {
+        var gold = test.Actors.Gold();
+
+        await gold.PublishAsync(new Quoted(1));
+
+        Assert.Equal(new Quoted(1), (await gold.WatchAsync<object>(EventPosition.Oldest).FirstAsync()).Event);
+    });
+
     /// <summary>Few large messages fill a batch, so the topic needs many commits to pass these events on.</summary>
     private static Task ClogAsync(ITopic<Quoted> topic) =>
         Task.WhenAll(Enumerable.Range(0, Clogging).Select(_ => topic.PublishAsync(new Quoted(0, new string('x', 127 << 10)))));
