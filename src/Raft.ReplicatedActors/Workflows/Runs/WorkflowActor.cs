@@ -59,6 +59,10 @@ internal sealed class WorkflowActor : ReplicatedActor<WorkflowState>, IDisposabl
             throw Outcomes.Unreadable($"{Name} takes no signal {signal.Name}, since its build has no such class.").ToException();
         Turn(turn =>
         {
+            // Its sender would take an approval that comes too late for one that has counted.
+            if (State.Status == WorkflowStatus.Undoing
+                && !turn.History.Open.Any(step => step.Began is { Type: StepType.Signal } wait && wait.Name == signal.Name))
+                throw Outcomes.CallRefused($"{Name} is undoing its work, and does not wait for {signal.Name}.").ToException();
             if (turn.History.UnreadCount >= MaxUnread || turn.IsTooLarge)
                 throw Outcomes.CallRefused($"{Name} has no room for a signal until it has read the others.").ToException();
             turn.Add(new HistoryEntry(EntryKind.Signalled, turn.Now) { Name = signal.Name, Value = signal.Stored });

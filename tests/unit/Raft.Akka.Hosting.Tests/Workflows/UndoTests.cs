@@ -8,6 +8,22 @@ public sealed class UndoTests
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     [Fact]
+    public void A_workflow_that_undoes_its_work_takes_only_a_signal_for_which_it_waits() => new Play((w, _) =>
+    {
+        w.Undo(w.Wait<Note>);
+        w.Undo(() => w.Do("a", seconds: 10));
+        throw new ActorRefusedException("Too late.");
+    }).Test(async (test, flow) =>
+    {
+        await flow.SignalAsync(new Note("late")).RefusedAsync("is undoing its work, and does not wait for Note");
+        await test.AdvanceAsync(TimeSpan.FromSeconds(20));
+
+        await flow.SignalAsync(new Note("awaited"));
+
+        await flow.GetResultAsync().RefusedAsync("Too late.");
+    });
+
+    [Fact]
     public void A_cancelled_workflow_says_for_which_step_it_waits() => new Play((w, _) => w.Do("a", seconds: 20))
         .Test(async (_, flow) =>
         {
