@@ -27,15 +27,20 @@ public abstract class StatelessWorker
     /// <exception cref="InvalidOperationException">No call is running, or a unit test has not set it.</exception>
     public IActorClient Actors
     {
-        get => _isInPool && RunningWorker.Current is not { IsEnded: false }
-            ? throw new InvalidOperationException(
-                $"{GetType().Name} has its Actors only during a call. Its object can end at any time, so keep what must not be "
-                + "lost in an actor.")
-            : _actors ?? throw Lacks(nameof(Actors));
+        get
+        {
+            if (_isInPool) (RunningWorker.Current ?? throw HasNoCall()).RequireCaller();
+            return _actors ?? throw Lacks(nameof(Actors));
+        }
+
         init => _actors = value;
     }
 
     internal void Attach(string name, IActorClient actors) => (_name, _actors, _isInPool) = (name, actors, true);
+
+    private InvalidOperationException HasNoCall() => new(
+        $"{GetType().Name} has its Actors only during a call. Its object can end at any time, so keep what must not be lost in "
+        + "an actor.");
 
     private InvalidOperationException Lacks(string member) =>
         new($"{GetType().Name} gets its {member} after its constructor: use it in a method, or set it in a unit test.");
