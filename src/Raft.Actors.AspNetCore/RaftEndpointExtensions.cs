@@ -74,9 +74,8 @@ public static class RaftEndpointExtensions
         };
         if (options.RequireTokens) RequireTokens(api, group.MapGroup(DashboardPage.StandardApi), options, routes.Choice);
         routes.Map(api);
-        if (options.Diagnostics) new OperatorRoutes(routes.Choice, options.Names, routes.Actors).Map(routes.OfAnyGroup(api));
-        if (options.AllowChanges)
-            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(routes.OfAnyGroup(api));
+        if (options.Diagnostics) new OperatorRoutes(routes.Choice, routes.Actors).Map(routes.OfAnyGroup(api));
+        if (options.AllowChanges) new ReceiptRoutes(routes.Choice, KeysOf, options.Names.SignLog).Map(routes.OfAnyGroup(api));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;
     }

@@ -1,7 +1,6 @@
 using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Configuration;
-using Raft.Actors.Doctor;
 
 namespace Raft.Actors.AspNetCore;
 
@@ -104,8 +103,8 @@ public sealed class RaftEndpointOptions
     /// </summary>
     public IList<string> Hosts { get; } = [];
 
-    /// <summary>What messages call the settings.</summary>
-    internal SettingNames Names { get; set; } = SettingNames.OfService;
+    /// <summary>What the refusals of the endpoints call the settings.</summary>
+    internal SettingNames Names { get; set; } = SettingNames.Default;
 
     /// <exception cref="RaftConfigurationException">The options contradict each other.</exception>
     internal void Check()

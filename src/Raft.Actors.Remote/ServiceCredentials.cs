@@ -18,27 +18,33 @@ internal sealed class ServiceCredentials(string folder, RaftTlsOptions options)
     /// <exception cref="RaftConfigurationException">The files or the configuration can't be used.</exception>
     public CredentialSource? Open(ActorSystem system)
     {
+        var names = SettingNames.Of(system);
+        try
+        {
+            return Open(system, names);
+        }
+        catch (RaftConfigurationException e)
+        {
+            throw new RaftConfigurationException($"{names.Tls}: {e.Message}", e);
+        }
+    }
+
+    private CredentialSource? Open(ActorSystem system, SettingNames names)
+    {
         var config = system.Settings.Config;
         RequireOwnTransport(config);
         if (!options.HasTls13)
             return options is { CreateCertificates: true, SignLog: false } && IsOnLoopback(config)
                 ? null
                 : throw Refusal(".NET lacks TLS 1.3 on this system. Use Linux, a container, Windows 11 or Windows Server 2022.");
-        var name = NameOf(system);
-        try
+        var (files, name) = (new CertificateFolder(folder), NameOf(system));
+        return new CredentialSource(files, name, options.CreateCertificates, options.SignLog, names: names)
         {
-            return new CredentialSource(new CertificateFolder(folder), name, options.CreateCertificates, options.SignLog)
-            {
-                Warn = text => Logging.GetLogger(system, typeof(TcpTransport)).Warning("{Warning}", text),
-            };
-        }
-        catch (RaftConfigurationException e)
-        {
-            throw Refusal(e.Message, e);
-        }
+            Warn = text => Logging.GetLogger(system, typeof(TcpTransport)).Warning("{Warning}", text),
+        };
     }
 
-    private static RaftConfigurationException Refusal(string why, Exception? cause = null) => new($"WithRaftTls: {why}", cause);
+    private static RaftConfigurationException Refusal(string why) => new(why);
 
     /// <summary>Any other transport would accept messages from anybody.</summary>
     private static void RequireOwnTransport(Config config)

@@ -1,3 +1,5 @@
+using Raft.Actors.Configuration;
+
 namespace Raft.Actors.Sql;
 
 /// <summary>What a journal needs of the process that opens it. The defaults are those of a service.</summary>
@@ -16,8 +18,8 @@ internal sealed record JournalHost
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Where the user names the database, for advice.</summary>
-    public string ConnectionSetting { get; init; } = "the connection string of WithPostgresJournal";
+    public string ConnectionSetting { get; init; } = SettingNames.Default.Database;
 
     /// <summary>Where the user names the cluster in the database, for advice.</summary>
-    public string ClusterSetting { get; init; } = "RaftOptions.JournalCluster";
+    public string ClusterSetting { get; init; } = SettingNames.Default.JournalCluster;
 }

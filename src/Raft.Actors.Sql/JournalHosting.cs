@@ -38,7 +38,14 @@ internal static class JournalHosting
         ActorSystem system, string? folder, FileStream? held, Func<ActorSystem, JournalHost, INodeJournal> open)
     {
         var log = new BusLogging(system.EventStream, "Journal", typeof(JournalHosting), system.Settings.LogFormatter);
-        var host = new JournalHost { Info = text => log.Info("{0}", text), Warn = text => log.Warning("{0}", text) };
+        var names = SettingNames.Of(system);
+        var host = new JournalHost
+        {
+            Info = text => log.Info("{0}", text),
+            Warn = text => log.Warning("{0}", text),
+            ConnectionSetting = names.Database,
+            ClusterSetting = names.JournalCluster,
+        };
         FileStream? locked = null;
         INodeJournal? journal = null;
         try

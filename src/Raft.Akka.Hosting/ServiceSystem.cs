@@ -66,6 +66,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, boo
         var given = akka.Configuration.GetOrElse(Config.Empty);
         var node = settings.NodeIn(given, port.Choose);
         akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
+        akka.AddSetup(SectionNames.Of(settings, HasTransport(akka)).AsSetup());
 
         // SIGTERM is left to the host. Akka.NET's own hook would stop the node while open requests still need it.
         if (!given.HasPath(ShutdownHook)) akka.AddHocon($"{ShutdownHook} = off", HoconAddMode.Prepend).StartActors(StopAtExit);
@@ -90,6 +91,8 @@ internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, boo
         AppDomain.CurrentDomain.ProcessExit += Stop;
         system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= Stop);
     }
+
+    private static bool HasTransport(AkkaConfigurationBuilder akka) => akka.Setups.OfType<TransportSetup>().Any();
 
     private static bool HasJournal(Config given) => given.GetString(DefaultJournal.Key) is { Length: > 0 };
 
@@ -119,7 +122,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, boo
 
         // On Unix, Akka.NET's own transport would otherwise listen on the port of another node, and get some of its connections.
         akka.AddHocon($"{TcpSettings.Section}.tcp-reuse-addr = off", HoconAddMode.Append);
-        if (!settings.UsesTls || akka.Setups.OfType<TransportSetup>().Any()) return;
+        if (!settings.UsesTls || HasTransport(akka)) return;
         var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{TcpSettings.Section}.hostname") ?? "";
         settings.RequireCertificatesFor(host);
         akka.WithRaftTls(settings.Certificates ?? settings.OwnCertificates, tls =>
@@ -163,7 +166,7 @@ internal sealed class ServiceSystem(ServiceSettings settings, SolePort port, boo
             {
                 // The journal is closed in order, and its folder is free for the next start.
                 system.Terminate().GetAwaiter().GetResult();
-                var why = StoredJournals.Reword(e.Message, key => $"Raft:{ServiceSettings.NameOf(key)}");
+                var why = StoredJournals.Reword(e.Message, SectionNames.All.OfKey!);
                 throw new RaftConfigurationException(why, e) { IsBrief = true };
             }
         }

@@ -13,9 +13,8 @@ namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/actors</c> and <c>/api/doctor</c>. They show whole processes.</summary>
 /// <param name="group">Chooses the group.</param>
-/// <param name="names">What the advice calls the settings.</param>
 /// <param name="inspector">Returns the inspector of the service's replicated actors; null to leave them out.</param>
-internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func<ActorInspector>? inspector = null)
+internal sealed class OperatorRoutes(GroupChoice group, Func<ActorInspector>? inspector = null)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -63,9 +62,10 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
         return RaftJson.Answer(DoctorAnswer.Of(facts, [.. all.OrderByDescending(one => one.Severity)]));
     }
 
-    private async Task<(ClusterFacts, IReadOnlyList<Finding>)> DiagnoseAsync(IRaftGroup one, CancellationToken cancellationToken)
+    private static async Task<(ClusterFacts, IReadOnlyList<Finding>)> DiagnoseAsync(
+        IRaftGroup one, CancellationToken cancellationToken)
     {
         var facts = await Diagnosis.GatherAsync(one, cancellationToken).ConfigureAwait(false);
-        return (facts, Diagnosis.Of(facts with { Names = names }));
+        return (facts, Diagnosis.Of(facts));
     }
 }

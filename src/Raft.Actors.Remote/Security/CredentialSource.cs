@@ -30,9 +30,11 @@ internal sealed class CredentialSource
     /// <param name="issuesOwn">Whether the process issues its own certificate, and creates the CA if there is none.</param>
     /// <param name="signsLog">Whether the process signs a log with its key.</param>
     /// <param name="hosts">The host names for a certificate that it issues.</param>
+    /// <param name="names">What its advice calls the settings; null for the defaults.</param>
     /// <exception cref="RaftConfigurationException">The files are missing, or are not those of this process.</exception>
     public CredentialSource(
-        CertificateFolder folder, PeerName name, bool issuesOwn, bool signsLog = false, IEnumerable<string>? hosts = null)
+        CertificateFolder folder, PeerName name, bool issuesOwn, bool signsLog = false, IEnumerable<string>? hosts = null,
+        SettingNames? names = null)
     {
         (_folder, Name, _issuesOwn, _signsLog, _hosts) = (folder, name, issuesOwn, signsLog, [.. hosts ?? []]);
         _file = OwnFile;
@@ -45,7 +47,7 @@ internal sealed class CredentialSource
         {
             var advice = issuesOwn || _file != folder.FileOf(name)
                 ? ""
-                : $" Create it with '{name.Command}', and copy it there together with ca.pem.";
+                : $" Create it with '{name.CommandOf(names ?? SettingNames.Default)}', and copy it there together with ca.pem.";
             throw new RaftConfigurationException($"{_file} can't be used. {e.Message}{advice}", e);
         }
     }

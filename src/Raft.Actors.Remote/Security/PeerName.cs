@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Remote.Security;
 
@@ -31,14 +32,13 @@ internal sealed partial record PeerName(string Cluster, PeerKind Kind, string Na
     /// <summary>The name of the file with certificate and key.</summary>
     public string FileName => Name.Length > 0 ? $"{TextOf(Kind)}-{Name}.pem" : $"{TextOf(Kind)}.pem";
 
-    /// <summary>The command that creates this file.</summary>
-    public string Command =>
-        $"{(Cluster == "raft" ? "" : $"RAFT_CLUSTER={Cluster} ")}raft cert {TextOf(Kind)} {Name}".TrimEnd();
-
     /// <summary>Why no certificate can have this name; null if one can.</summary>
     public string? Problem => Parse(ToString()) == this
         ? null
         : $"No certificate can name {this}. Names have 1 to 64 letters, digits, dashes and underscores; a node's also dots.";
+
+    /// <summary>Returns the command that creates the file.</summary>
+    public string CommandOf(SettingNames names) => names.IssueCommand(Cluster, $"{TextOf(Kind)} {Name}".TrimEnd());
 
     /// <summary>Returns a kind as names, commands and settings spell it.</summary>
     public static string TextOf(PeerKind kind) => kind.ToString().ToLowerInvariant();

@@ -24,11 +24,15 @@ internal sealed class Dialer : IExtension
         _settings = new TcpSettings(system.Settings.Config.GetConfig(TcpSettings.Section));
         _refusals = Refusals.Of(system);
         Setup = TransportSetup.Of(system);
+        SettingNames = SettingNames.Of(system);
         Credentials = Setup.CredentialsOf(system);
     }
 
     /// <summary>The setup of the transport.</summary>
     public TransportSetup Setup { get; }
+
+    /// <summary>What warnings call the settings.</summary>
+    public SettingNames SettingNames { get; }
 
     /// <summary>The credentials of this process; null without TLS.</summary>
     public CredentialSource? Credentials { get; }
@@ -72,7 +76,7 @@ internal sealed class Dialer : IExtension
             var greeting = await wire.ReadHandshakeAsync(timeout.Token).ConfigureAwait(false);
             if (!greeting.SequenceEqual(Greeting(address)))
                 throw new AuthenticationException(
-                    $"{wire.Name} answers there, but has a different address. Check {Setup.Names.Addresses}.");
+                    $"{wire.Name} answers there, but has a different address. Check {SettingNames.Addresses}.");
             _names.Add(address, wire.Name!);
             return wire;
         }

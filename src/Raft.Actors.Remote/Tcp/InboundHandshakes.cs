@@ -37,7 +37,7 @@ internal sealed class InboundHandshakes(TcpSettings settings, Dialer dialer, Ref
         catch (Exception e) when (e is AuthenticationException or FormatException)
         {
             var why = e.GetBaseException().Message.TrimEnd('.');
-            return Refuse(wire, $"{why}. Check {dialer.Setup.Names.Certificates} if it is one of your processes.");
+            return Refuse(wire, $"{why}. Check its {dialer.SettingNames.Certificates} if it is one of your processes.");
         }
         catch (Exception e) when (Wire.IsBroken(e) || e is OperationCanceledException)
         {

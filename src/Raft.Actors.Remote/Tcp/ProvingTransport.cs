@@ -23,7 +23,7 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals) : IProv
         PeerProofs.Of(system).Transport = new ProvingTransport(dialer, Refusals.Of(system));
         LogKeys.Of(system).Use(
             dialer is { Setup.SignsLog: true, Credentials: { } own } ? new CertificateKeys(own) : null,
-            dialer.Setup.Names.SignLog);
+            dialer.SettingNames.SignLog);
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,7 @@ namespace Raft.Hosting.Settings;
 internal sealed class ServiceSettings
 {
     public const string Section = "Raft";
+    public const string DefaultName = "service";
     private const string FirstNode = "n1";
 
     private const int DefaultPort = 4053;
@@ -30,7 +31,7 @@ internal sealed class ServiceSettings
     {
         string? FolderOf(string key) => read.Folder(key, root);
         var name = read.Text("Name");
-        (Name, HasName, ActorsName) = (name ?? "service", name is not null, read.Text("Actors:Name") ?? "actors");
+        (Name, HasName, ActorsName) = (name ?? DefaultName, name is not null, read.Text("Actors:Name") ?? "actors");
         (Data, Postgres) = (FolderOf("Data") ?? Path.GetFullPath("data", root), read.Text("Postgres"));
         (NodeId, Members, Discovery) = (read.Text("NodeId"), MembersOf(read, "Members"), read.Text("Discovery"));
         Contacts = [.. MembersOf(read, "Contacts").Select(contact => contact.ToString())];

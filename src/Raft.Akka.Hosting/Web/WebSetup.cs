@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.AspNetCore.Access;
-using Raft.Actors.Doctor;
 using Raft.Hosting.Settings;
 
 namespace Raft.Hosting.Web;
@@ -15,19 +14,6 @@ namespace Raft.Hosting.Web;
 /// <param name="raft">What the service hosts.</param>
 internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
 {
-    private static readonly SettingNames Names = new()
-    {
-        NodeId = "Raft:NodeId",
-        Members = "Raft:Members",
-        ElectionTimeoutMin = "Raft:ElectionTimeoutMin",
-        ElectionTimeoutMax = "Raft:ElectionTimeoutMax",
-        HeartbeatInterval = "Raft:HeartbeatInterval",
-        Hosts = "Raft:Api:Hosts",
-        Data = "Raft:Data",
-        Certificates = "Raft:Certificates",
-        Secure = "Raft:Certificates",
-    };
-
     public static void AddTo(IServiceCollection services, RaftBuilder raft)
     {
         AddServicesTo(services);
@@ -62,8 +48,7 @@ internal sealed class WebSetup(RaftBuilder raft) : IStartupFilter
         var api = settings.Api;
         (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, raft.ActorsNameIn(settings));
         (options.Group, options.IsKeyValueStore, options.IssueTokens) = (raft.Store, raft.Store is not null, api.IssueTokens);
-        (options.RequireTokens, options.AllowChanges, options.Names) = (api.RequireTokens, api.AllowChanges, Names);
-        if (settings.Discovery is not null) options.Names = Names with { Seeds = "Raft:Discovery" };
+        (options.RequireTokens, options.AllowChanges, options.Names) = (api.RequireTokens, api.AllowChanges, SectionNames.All);
         foreach (var host in api.Hosts) options.Hosts.Add(host);
     }
 }

@@ -17,7 +17,7 @@ internal static partial class ApiEnvironment
     public const string PrefixVariable = "RAFT_API_PREFIX";
 
     /// <summary>The variable for the maximum number of watches.</summary>
-    public const string MaxWatchesVariable = "RAFT_HTTP_MAX_WATCHES";
+    public const string MaxWatchesVariable = VariableNames.MaxWatches;
 
     private const int MaxText = 10_000;
 

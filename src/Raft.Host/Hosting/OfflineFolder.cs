@@ -141,7 +141,7 @@ internal sealed class OfflineFolder(string folder, Variables variables, bool isO
     private async Task<RaftOfflineNode> OpenAsync(NodeId? newNode, INodeKeys? keys, CancellationToken cancellationToken)
     {
         AkkaConfigurationBuilder Signed(AkkaConfigurationBuilder akka) =>
-            akka.StartActors((system, _) => LogKeys.Of(system).Use(keys, PeerSecurity.Names.SignLog));
+            akka.StartActors((system, _) => LogKeys.Of(system).Use(keys, VariableNames.All.SignLog));
         if (isOfService)
         {
             // Reading needs no name.

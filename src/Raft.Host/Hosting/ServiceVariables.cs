@@ -1,5 +1,4 @@
 using System.Globalization;
-using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Programs.Configuration;
 

@@ -91,7 +91,7 @@ internal static class RaftApi
     {
         var choice = new GroupChoice(() => group);
         var keys = options.Credentials is { } credentials ? new CertificateKeys(credentials) : null;
-        new OperatorRoutes(choice, VariableNames.All).Map(routes);
+        new OperatorRoutes(choice).Map(routes);
         new ReceiptRoutes(choice, _ => keys, "RAFT_SIGN_LOG").Map(routes);
     }
 

@@ -8,7 +8,6 @@ using Raft.Actors.Formatting;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Inspection;
@@ -95,7 +94,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     public Task<string> DoctorAsync() => ShowAsync(async output =>
     {
         var facts = await Diagnosis.GatherAsync(group, CancellationToken.None).ConfigureAwait(false);
-        DoctorText.Write(output, DoctorAnswer.Of(facts, Diagnosis.Of(facts with { Names = VariableNames.All })));
+        DoctorText.Write(output, DoctorAnswer.Of(facts, Diagnosis.Of(facts)));
     });
 
     private Task<LogPage> PageAsync(NodeId? node, long from, int limit) =>

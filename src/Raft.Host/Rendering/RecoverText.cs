@@ -117,7 +117,7 @@ internal static class RecoverText
     /// <summary>Writes what becomes of a configured cluster id.</summary>
     public static void WriteClusterId(TextWriter output, ClusterRecovery plan, bool isOfService)
     {
-        var setting = isOfService ? "RaftOptions.ClusterId" : "RAFT_CLUSTER_ID";
+        var setting = isOfService ? "Raft:ClusterId" : "RAFT_CLUSTER_ID";
         output.WriteLine(plan.DecidedAt is not null || RecoveryIds.InheritedBy(plan.Cluster) is not null
             ? $"Where {setting} is the name that you gave the cluster, it can stay."
             : $"If {setting} is set anywhere, change it to {plan.Cluster} first.");

@@ -37,13 +37,14 @@ internal static class ActorSystems
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        var transport = security.SetupOf(self, remote);
+        var (transport, names) = (security.SetupOf(self, remote), VariableNames.All.AsSetup());
         AkkaConfigurationBuilder AddTransport(AkkaConfigurationBuilder akka) =>
-            security.Folder is null ? akka.AddSetup(transport).AddSetup(new CheckedPort()) : akka.WithTransport(transport);
+            (security.Folder is null ? akka.AddSetup(transport).AddSetup(new CheckedPort()) : akka.WithTransport(transport))
+                .AddSetup(names);
         try
         {
             var system = create?.Invoke(AddTransport)
-                ?? ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(config).And(transport));
+                ?? ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(config).And(transport).And(names));
 
             // The doctor must also know of an exposed process whose operator has kept Akka.NET's transport.
             if (!TcpSettings.NamesOwnTransport(config)) ProvingTransport.AddTo(system);

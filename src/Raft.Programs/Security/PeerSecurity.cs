@@ -10,12 +10,6 @@ namespace Raft.Programs.Security;
 /// <summary>How a process protects its connections to the others. By default it has no TLS, and only loopback.</summary>
 internal sealed record PeerSecurity
 {
-    /// <summary>The variables that the warnings of the transport and of the nodes name.</summary>
-    public static SettingNames Names { get; } = new(
-        Certificates: "RAFT_CERTS",
-        Addresses: "its RAFT_REMOTE, and RAFT_SEED_NODES here",
-        SignLog: "RAFT_SIGN_LOG=1 and RAFT_CERTS");
-
     /// <summary>The folder of the certificates; null for no TLS.</summary>
     public string? Folder { get; init; }
 
@@ -65,7 +59,7 @@ internal sealed record PeerSecurity
     {
         if (PlatformWarning(Wire.HasTls13) is { } lack) ProgramLog.Warn(lack);
         if (Folder is not null) return CredentialsOf(name);
-        var secure = $"Run 'raft cert init' and '{name.Command}', and set RAFT_CERTS to their folder";
+        var secure = $"Run 'raft cert init' and '{name.CommandOf(VariableNames.All)}', and set RAFT_CERTS to their folder";
         if (!AllowsInsecure && RemotePort.WhyRefused(address.Listening.Host, secure, "RAFT_INSECURE=1") is { } why)
             throw new BadVariableException(why);
         if (Warning(address) is { } warning) ProgramLog.Warn(warning);
@@ -81,7 +75,6 @@ internal sealed record PeerSecurity
         {
             SignsLog = SignsLog,
             IsExposed = IsExposedElsewhere || Warning(address) is not null,
-            Names = Names,
         };
     }
 

@@ -23,7 +23,9 @@ internal sealed class Broadcast<TMessage>(IActorClient client, BroadcastPort? po
         ArgumentNullException.ThrowIfNull(message);
         RunningWorker.Current?.RequireCaller();
         if (Caller() is not { } handler) return Port.PassAsync(_key, Type.Write(_key, message), cancellationToken);
-        if (isInjected)
+
+        // No client helps a query, and its context says so.
+        if (isInjected && handler is not { IsQuery: true, IsActivating: false })
             throw new ActorDefinitionException(
                 $"{handler.ActorClass.Name}.{handler.Signature} can't broadcast through an injected IActorClient, which would "
                 + "not wait for its commit: use Context.GetBroadcast.");

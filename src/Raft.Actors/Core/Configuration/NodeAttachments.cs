@@ -42,7 +42,7 @@ internal sealed record NodeAttachments
     public INodeKeys? Keys { get; init; }
 
     /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>
-    public string HowToSign { get; init; } = RaftSettings.SignLogOption;
+    public string HowToSign { get; init; } = SettingNames.Default.SignLog;
 
     /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
     public string? Host { get; init; }

@@ -13,9 +13,6 @@ public sealed partial class RaftSettings
 {
     private const int FrameOverhead = 16 * 1024;
     private const int EntryOverhead = 4 * 1024;
-    /// <summary>What makes a service sign its logs.</summary>
-    internal const string SignLogOption = "the option SignLog of WithRaftTls";
-
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
@@ -21,7 +22,10 @@ internal sealed record ClusterFacts(
     DateTimeOffset At)
 {
     /// <summary>What the reader of the advice calls the settings.</summary>
-    public SettingNames Names { get; init; } = SettingNames.OfService;
+    public SettingNames Names { get; init; } = SettingNames.Default;
+
+    /// <summary>The name of the ActorSystem, which the certificates contain.</summary>
+    public string SystemName { get; init; } = "raft";
 
     /// <summary>The nearly full limits of the process that collected the facts. A gateway has no diagnostics.</summary>
     public IReadOnlyList<LimitUse> OwnLimits { get; init; } = [];

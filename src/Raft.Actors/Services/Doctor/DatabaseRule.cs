@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Doctor;

@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
@@ -71,6 +72,8 @@ internal static class Diagnosis
             transitions,
             group.Inspection.System.Scheduler.Now)
         {
+            Names = SettingNames.Of(group.Inspection.System),
+            SystemName = group.Inspection.System.Name,
             Earlier = later is null ? [] : first,
             UsesAkkaCluster = group.Inspection.UsesAkkaCluster,
             FreshStart = group.Inspection.FreshStartAdvice,
@@ -92,12 +95,18 @@ internal static class Diagnosis
     }
 
     /// <summary>Returns the findings of all rules, worst first.</summary>
-    public static IReadOnlyList<Finding> Of(ClusterFacts facts) =>
-        [.. Rules.SelectMany(rule => rule(facts)).OrderByDescending(f => f.Severity)];
+    public static IReadOnlyList<Finding> Of(ClusterFacts facts) => [.. Check(Rules, facts).OrderByDescending(f => f.Severity)];
 
     /// <summary>Returns the findings that are about the processes, whatever groups they have.</summary>
-    public static IEnumerable<Finding> OfProcessesIn(ClusterFacts facts) => OfProcesses.SelectMany(rule => rule(facts));
+    public static IEnumerable<Finding> OfProcessesIn(ClusterFacts facts) => Check(OfProcesses, facts);
 
     /// <summary>Returns all other findings.</summary>
-    public static IEnumerable<Finding> OfGroupIn(ClusterFacts facts) => Rules.Except(OfProcesses).SelectMany(rule => rule(facts));
+    public static IEnumerable<Finding> OfGroupIn(ClusterFacts facts) => Check(Rules.Except(OfProcesses), facts);
+
+    private static IEnumerable<Finding> Check(IEnumerable<Func<ClusterFacts, IEnumerable<Finding>>> rules, ClusterFacts facts) =>
+        rules.SelectMany(rule => rule(facts)).Select(finding => finding with
+        {
+            What = facts.Names.Spell(finding.What),
+            Advice = finding.Advice is { } advice ? facts.Names.Spell(advice) : null,
+        });
 }

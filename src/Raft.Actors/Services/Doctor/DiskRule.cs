@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;

@@ -13,7 +13,7 @@ internal static class TlsRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var nodes = facts.Diagnostics.Where(node => node.Transport is not null).ToArray();
-        var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!, facts.Names)).ToList();
+        var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!, facts)).ToList();
         if (findings.Count == 0 && nodes.Length > 0)
             findings.Add(Subject.Ok(
                 nodes.Min(node => node.Transport!.CertificateSecondsLeft) is { } left
@@ -22,19 +22,21 @@ internal static class TlsRule
         return findings;
     }
 
-    private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport, SettingNames names)
+    private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport, ClusterFacts facts)
     {
+        var names = facts.Names;
         if (transport.IsExposed)
             yield return Subject.About(node).Warning(
                 $"{node} {names.Insecure}.",
-                $"Create certificates with raft cert, and start all processes with {names.Secure} (docs/security.md).");
+                $"Create certificates with {names.Issuer}, and start all processes with {names.Secure} (docs/security.md).");
         if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
             yield return Subject.About(node).Report(
                 left > 0 ? Severity.Warning : Severity.Problem,
                 $"{FirstToExpire(node, transport)} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
                 transport.ExpiringAuthority is not null
                     ? "Renew or replace the CA in the ca.pem of all processes (docs/security.md). They need no restart."
-                    : $"Run raft cert node {node}, and copy the file to the node's {names.Certificates}. It needs no restart.");
+                    : $"Run {names.IssueCommand(facts.SystemName, $"node {node}")}, and copy the file to the node's "
+                        + $"{names.Certificates}. It needs no restart.");
         if (transport is not { RefusedConnections: 0, DroppedMessages: 0 })
             yield return Subject.About(node).Note(
                 $"Since its start, {node} has refused connections ({transport.RefusedConnections}) or dropped messages "

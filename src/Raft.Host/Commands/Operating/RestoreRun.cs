@@ -45,7 +45,8 @@ internal sealed class RestoreRun(RestoreRequest request, Variables variables, In
 
         if (_isOfService) await console.Output.WriteLineAsync(PlaceOfFolder(), CancellationToken.None);
         await console.Output.WriteLineAsync(
-            "A token that was revoked after the backup is valid again: check raft token list, and repeat raft token revoke.",
+            (_isOfService ? "Only if the service sets Raft:Api:IssueTokens: a" : "A")
+            + " token that was revoked after the backup is valid again. Check raft token list, and repeat raft token revoke.",
             CancellationToken.None);
     }
 

@@ -8,6 +8,7 @@ using Raft.ReplicatedActors.Clients.Searching;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Search;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Activations.Calls;
 
@@ -295,8 +296,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls, 
 
         // The run on a new leader may have an activation that the first one lacked.
         if (isCommand && job.IsActivating)
-            throw new ActorDefinitionException(
-                $"{job.Call.Kind}.OnActivateAsync can't await the command {call.Type}: make it [ReadOnly] or [OneWay].");
+            throw new ActorDefinitionException($"{job.Call.Kind}.OnActivateAsync can't " + (call.Type == ChangeSubscription.Name
+                ? "subscribe or unsubscribe: do that in a command. A subscription is stored, so it outlasts the activation."
+                : $"await the command {call.Type}: make it [ReadOnly] or [OneWay]."));
         if (isCommand && job.IsQuery)
             throw new ActorDefinitionException($"{job.Call.Kind}.{job.Handler.Signature} is a query and can't send commands.");
         ContinueReading(call);

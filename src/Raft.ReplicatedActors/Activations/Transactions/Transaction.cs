@@ -6,6 +6,7 @@ using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Activations.Transactions;
 
@@ -241,11 +242,15 @@ internal sealed class Transaction(ActorJob root, string? key)
             throw new ActorDefinitionException(
                 $"{call.Type} is called within a transaction, and can't have an idempotency key: give the key to the call that "
                 + "begins the transaction, or let the receiver store the ids that it has handled.");
+        var affinity = caller.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
+        if (call.Type == ChangeSubscription.Name && (key is null || affinity != key))
+            throw new ActorDefinitionException(
+                $"A transaction can't subscribe to {ActorKey.Of(call.Kind, call.Name)} or unsubscribe from it, because they "
+                + "share no affinity key: do that in a command outside of the transaction.");
         if (key is null)
             throw new ActorDefinitionException(
                 $"{root.Call.Kind} calls another actor in a transaction, so it needs an affinity key: call "
                 + $"PlaceBy<{root.Kind.Actor.Name}>.");
-        var affinity = caller.Catalog.Find(call.Kind)!.AffinityKeyOf(call.Name);
         if (affinity != key)
             throw Outcomes.CallRefused(
                 $"A transaction of the affinity key '{key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "

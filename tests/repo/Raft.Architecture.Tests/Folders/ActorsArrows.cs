@@ -94,7 +94,7 @@ internal static class ActorsArrows
             "Clients",
         ]),
         ("Archives", [.. Pure, "Formatting", "Configuration", "Serialization", "Storage", "Clients", "Backups", "Groups"]),
-        ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
+        ("Doctor", [.. Pure, "Formatting", "Configuration", "Monitoring", "Groups"]),
         ("Catalog",
         [
             .. Pure, "Configuration", "StateMachines", "GroupStates", "Execution", "Nodes", "Clients", "Monitoring", "Watching",

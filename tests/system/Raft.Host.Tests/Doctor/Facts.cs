@@ -2,7 +2,7 @@ using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.Programs.Configuration;
 using Xunit;
 
 namespace Raft.Host.Tests.Doctor;

@@ -3,6 +3,7 @@ using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Host.Commands.Testing;
 using Raft.Host.Hosting;
+using Raft.Host.Tests.Doctor;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;
@@ -26,6 +27,18 @@ public sealed class ExpiryTests
         Assert.Equal(Severity.Warning, finding.Severity);
         Assert.Contains("The CA CN=Root of n1 expires in 9 days", $"{finding}", StringComparison.Ordinal);
         Assert.Equal(9, TimeSpan.FromSeconds(Gauge(group.Scope!, "raft.transport.certificate_remaining")).Days);
+    }
+
+    [Theory]
+    [InlineData("raft", "Run raft cert node n1,")]
+    [InlineData("shop", "Run RAFT_CLUSTER=shop raft cert node n1,")]
+    public void The_command_that_renews_a_certificate_issues_it_for_this_cluster(string cluster, string advice)
+    {
+        var expiring = Facts.Healthy.Diagnostics[0] with { Transport = new(TimeSpan.SecondsPerDay, IsExposed: false, 0, 0) };
+
+        var finding = Assert.Single(TlsRule.Check(Facts.Healthy with { SystemName = cluster, Diagnostics = [expiring] }));
+
+        Assert.StartsWith(advice, finding.Advice, StringComparison.Ordinal);
     }
 
     private static long Gauge(object scope, string name)

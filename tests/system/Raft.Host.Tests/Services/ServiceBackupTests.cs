@@ -40,9 +40,12 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         var before = await _shop.StatusesAsync();
         await _shop.StopAsync();
         _shop.Lose("n1", "n2");
-        await CommandLine.ExpectAsync(ExitCode.Done, ["restore", file, "--data", _shop.PathOf("n1"), "--members", "n1,n2"]);
+        var advice = await CommandLine.ExpectAsync(
+            ExitCode.Done, ["restore", file, "--data", _shop.PathOf("n1"), "--members", "n1,n2"]);
         await _shop.StartAsync("n1", "n2");
 
+        Assert.Contains("If Raft:ClusterId is set", advice, StringComparison.Ordinal);
+        Assert.Contains("Only if the service sets Raft:Api:IssueTokens: a token", advice, StringComparison.Ordinal);
         await _shop.HasVotersAsync(groups: 4, "n1,n2");
         Assert.Equal("tenant", await _shop.NameInAsync("tenant"));
         await Eventually.GetAsync(CountAsync, coins => coins >= Coins);

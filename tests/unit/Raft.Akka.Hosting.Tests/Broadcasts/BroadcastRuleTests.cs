@@ -103,6 +103,7 @@ public sealed class BroadcastRuleTests
         await ThrowsAsync<ActorFailedException>("use Context.GetBroadcast", () => speaker.SayThrough(isInjected: true));
         await ThrowsAsync<ActorFailedException>("can't watch a broadcast", speaker.Listen);
         await ThrowsAsync<ActorFailedException>("a query only reads", speaker.Whisper);
+        await ThrowsAsync<ActorFailedException>("a query only reads: use a command", speaker.WhisperThroughInjected);
         await ThrowsAsync<ActorFailedException>("may have 128 KiB", () => speaker.Shout(1, 128 << 10));
         await ThrowsAsync<ActorFailedException>("would broadcast more than 4 MiB", () => speaker.Shout(50, 100_000));
         await speaker.SayThrough(isInjected: false);

@@ -37,6 +37,9 @@ public interface ISpeaker : IActor
 
     [ReadOnly]
     Task<int> Whisper();
+
+    [ReadOnly]
+    Task<int> WhisperThroughInjected();
 }
 
 public sealed class Speaker(IActorClient injected) : ReplicatedActor<int>, ISpeaker
@@ -83,6 +86,12 @@ public sealed class Speaker(IActorClient injected) : ReplicatedActor<int>, ISpea
     public async Task<int> Whisper()
     {
         Say("whisper");
+        return State;
+    }
+
+    public async Task<int> WhisperThroughInjected()
+    {
+        await injected.GetBroadcast<Said>(Hall).SendAsync(new Said("whisper"));
         return State;
     }
 

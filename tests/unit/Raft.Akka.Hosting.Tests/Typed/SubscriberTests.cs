@@ -38,6 +38,17 @@ public sealed class SubscriberTests
         Task<string[]> Feed();
     }
 
+    public interface IFan : IActor
+    {
+        Task Cheer();
+
+        [Transaction]
+        Task FollowAtomically();
+
+        [ReadOnly]
+        Task<int> Cheers();
+    }
+
     [Fact]
     public void A_subscriber_gets_the_events_of_its_type_from_subscribing_to_unsubscribing() => Host().Test(async test =>
     {
@@ -226,6 +237,23 @@ public sealed class SubscriberTests
         StringComparison.Ordinal));
 
     [Fact]
+    public void An_activation_is_told_to_subscribe_in_a_command() => Fans().Test(async test =>
+    {
+        var fan = test.Actors.Get<IFan>(Fan.Eager);
+        foreach (var call in new Func<Task>[] { fan.Cheer, fan.Cheers })
+            Assert.Contains(
+                "Fan.OnActivateAsync can't subscribe or unsubscribe: do that in a command.",
+                (await Assert.ThrowsAsync<ActorFailedException>(call)).Message,
+                StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void A_transaction_is_told_to_subscribe_to_a_stranger_outside_of_it() => Fans().Test(async test => Assert.Contains(
+        "can't subscribe to Author/ann or unsubscribe from it, because they share no affinity key: do that in a command outside",
+        (await Assert.ThrowsAsync<ActorFailedException>(test.Actors.Get<IFan>("bob").FollowAtomically)).Message,
+        StringComparison.Ordinal));
+
+    [Fact]
     public void A_client_reads_and_watches_by_the_interface() => Host().Test(async test =>
     {
         var ann = test.Actors.Get<IAuthor>("ann");
@@ -238,6 +266,9 @@ public sealed class SubscriberTests
     });
 
     private static ActorSimulation Host() => Simulate.Actors(actors => actors.Add<Author>().Add<Reader>().Groups = 2);
+
+    private static ActorSimulation Fans() =>
+        Simulate.Actors(actors => actors.Add<Author>().Add<Fan>().PlaceBy<Fan>(name => name));
 
     /// <summary>A message that has failed comes again later, and no command waits for it.</summary>
     private sealed class DelaysOneEnd : IActorFilter
@@ -268,6 +299,24 @@ public sealed class SubscriberTests
         public async Task Quit() => Context.Delete();
 
         public async Task<int> Posts() => State;
+    }
+
+    public sealed class Fan : ReplicatedActor<int>, IFan, IActorSubscriber<Posted>
+    {
+        public const string Eager = "eager";
+
+        public async Task Cheer() => State++;
+
+        public Task FollowAtomically() => FollowAsync();
+
+        public async Task<int> Cheers() => State;
+
+        public Task OnEventAsync(Posted value) => Cheer();
+
+        protected override Task OnActivateAsync(CancellationToken cancellationToken) =>
+            Context.Name == Eager ? FollowAsync() : Task.CompletedTask;
+
+        private Task FollowAsync() => Context.SubscribeAsync<Posted>(Context.Get<IAuthor>("ann"));
     }
 
     public sealed class Reader : ReplicatedActor<string[]>, IReader, IActorSubscriber<Posted>, IActorSubscriber<Drafts.Posted>
