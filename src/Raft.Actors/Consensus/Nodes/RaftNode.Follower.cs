@@ -54,7 +54,7 @@ internal sealed partial class RaftNode
         }
 
         _context.Telemetry.Journal.Follow(append, _log.LastIndex);
-        Merge(append.Entries, append.LeaderCommit, append.Head);
+        Merge(append.Entries, append.Head);
         _log.Idle.OnLeaderHeard(Term, Now);
         var verified = append.PreviousIndex + append.Entries.Count;
         Commit(LogIndex.Min(append.LeaderCommit, verified), waiting: []);
@@ -80,7 +80,7 @@ internal sealed partial class RaftNode
         _handlers.Announcer.Publish();
     }
 
-    private void Merge(IReadOnlyList<LogEntry> entries, LogIndex leaderCommit, SignedHead? head)
+    private void Merge(IReadOnlyList<LogEntry> entries, SignedHead? head)
     {
         var difference = _log.Compare(entries);
         if (difference.TruncateFrom is { } from)
@@ -97,9 +97,7 @@ internal sealed partial class RaftNode
 
         if (difference.Missing.Count == 0) return;
         _handlers.Signed?.Keep(head);
-        if (!_state.Append(difference.Missing, head)) return;
-        _members.OnChanged(leaderCommit);
-        _handlers.Readmission.CheckOwnIncarnation();
+        if (_state.Append(difference.Missing, head)) _handlers.Readmission.CheckOwnIncarnation();
     }
 
     /// <summary>
@@ -158,7 +156,7 @@ internal sealed partial class RaftNode
     {
         if (lent.PreviousIndex != CommitIndex || lent.Entries.Count == 0 || !_log.Fits(lent.PreviousIndex, lent.PreviousTerm))
             return;
-        Merge(lent.Entries, lent.LeaderCommit, head: null);
+        Merge(lent.Entries, head: null);
         Commit(lent.Entries[^1].Index, waiting: []);
         if (CommitIndex < lent.LeaderCommit) _handlers.Lender.RequestCommitted();
     }

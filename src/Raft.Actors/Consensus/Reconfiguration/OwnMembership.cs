@@ -27,9 +27,8 @@ internal sealed class OwnMembership(NodeContext node, IRaftState state, DurableS
         if (!isPlaced && state.Members.IsRemoved(state.CommitIndex))
             node.WarnOnce($"{node.Id} was removed from cluster {state.Cluster}. It serves nothing until it is added again.");
 
-        // A node that was removed while it was running stays outside until an operator adds it, unless the planner removed
-        // it. The leader knows which it was.
-        var joins = node.Settings.IsJoinOn && (isPlaced || (state.Members.IsToldRemoved && !state.Members.SawItsRemoval));
+        // Only the leader's members say whether an operator has removed it: a slow node sees its own removal as dead, too.
+        var joins = node.Settings.IsJoinOn && (isPlaced || state.Members.IsToldRemoved);
         var presence = new BootstrapPresence(state.Members.Self, Expect: 0) { Joins = joins };
         foreach (var peer in node.Peers.Known)
         {

@@ -72,19 +72,9 @@ internal sealed class ClusterMembers(
     public bool IsToldRemoved { get; set; }
 
     /// <summary>
-    /// Whether this node got the entry that removed it before that was committed. So it was running when an operator removed it.
-    /// </summary>
-    public bool SawItsRemoval { get; private set; }
-
-    /// <summary>
     /// Whether this node bootstrapped its cluster alone and has never added a member. Then no other node can be its leader.
     /// </summary>
     public bool IsAlone => !Current.IsChanged && Voters.Length == 1 && !AwaitsReadmission;
-
-    /// <summary>The leader's log has changed the members.</summary>
-    /// <param name="leaderCommit">The leader's commit index when it sent the entry.</param>
-    public void OnChanged(LogIndex leaderCommit) =>
-        SawItsRemoval = !Current.Contains(node) && (SawItsRemoval || History.ChangedAt > leaderCommit);
 
     /// <summary>The node belongs to a cluster from now on.</summary>
     /// <param name="cluster">The cluster.</param>

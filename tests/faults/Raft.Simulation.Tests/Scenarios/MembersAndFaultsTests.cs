@@ -10,6 +10,7 @@ namespace Raft.Simulation.Tests.Scenarios;
 public sealed class MembersAndFaultsTests
 {
     private const string KeepsNoEntries = "raft.snapshot-keep-entries = 0";
+    private const string Five = "n1 n2 n3 n4 n5";
 
     [Fact]
     public void A_node_that_an_operator_removes_while_it_runs_stays_outside_although_it_may_join_by_itself()
@@ -25,6 +26,40 @@ public sealed class MembersAndFaultsTests
         cluster.Run(TimeSpan.FromSeconds(20));
 
         cluster.ExpectMembers(leader, rest);
+    }
+
+    [Fact]
+    public void A_node_that_restarts_while_it_is_being_removed_as_dead_joins_again()
+    {
+        using var cluster = GrownToFive(out var leader);
+        var slow = cluster.Others($"{leader} n5");
+        cluster.Crash("n5");
+        cluster.Run(TimeSpan.FromSeconds(4));
+        cluster.HoldDisk(slow);
+        cluster.Run(TimeSpan.FromSeconds(2));
+        cluster.ExpectMembers(leader, $"n1 n2 n3 n4 | {Five}");
+
+        cluster.Start("n5");
+        cluster.Run(TimeSpan.FromSeconds(1));
+        cluster.ReleaseDisk(slow);
+        cluster.ExpectMembers("n5", "n1 n2 n3 n4");
+        cluster.Run(TimeSpan.FromSeconds(10));
+
+        cluster.ExpectMembers(Five, Five);
+    }
+
+    [Fact]
+    public void A_node_that_is_removed_as_dead_during_a_pause_joins_again()
+    {
+        using var cluster = GrownToFive(out var leader);
+        cluster.Pause("n5");
+        cluster.Run(TimeSpan.FromSeconds(6));
+        cluster.ExpectMembers(leader, "n1 n2 n3 n4");
+
+        cluster.Resume("n5");
+        cluster.Run(TimeSpan.FromSeconds(10));
+
+        cluster.ExpectMembers(Five, Five);
     }
 
     [Theory]
@@ -256,6 +291,16 @@ public sealed class MembersAndFaultsTests
 
     private static SimulatedCluster WithTimers(string settings) =>
         new SimulatedCluster(3, options: new ScenarioOptions { HasElectionTimers = true, Settings = settings }).Start();
+
+    private static SimulatedCluster GrownToFive(out string leader)
+    {
+        const string Joining = "raft.join = on\nraft.dead-node-timeout = 5s";
+        var cluster = new SimulatedCluster(3, options: new() { HasElectionTimers = true, Outsiders = 2, Settings = Joining });
+        leader = Led(cluster.Start());
+        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.ExpectMembers(Five, Five);
+        return cluster;
+    }
 
     private static string Led(SimulatedCluster cluster)
     {
