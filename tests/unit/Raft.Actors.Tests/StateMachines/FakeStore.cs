@@ -41,6 +41,9 @@ internal sealed class FakeStore : IStoreFolder, IOrderedStore, IStoreView
     /// <summary>What reclaiming throws.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>How the work that it runs ends; null if it succeeds.</summary>
+    public Exception? WorkFailure { get; set; }
+
     public IReadOnlyList<long> ClosedIds => [];
 
     public IReadOnlyList<long> Unused { get; set; } = [];
@@ -65,8 +68,8 @@ internal sealed class FakeStore : IStoreFolder, IOrderedStore, IStoreView
 
     public void Run(Action work, Action<Exception?> then)
     {
-        work();
-        then(null);
+        if (WorkFailure is null) work();
+        then(WorkFailure);
     }
 
     public IStoreView OpenView() => this;

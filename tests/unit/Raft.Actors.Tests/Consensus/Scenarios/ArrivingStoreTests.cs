@@ -2,7 +2,6 @@ using Raft.Actors.GroupStates;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Stores;
-using Raft.Actors.Tables;
 using Raft.Actors.Tests.Fixtures;
 using Raft.Actors.Tests.StateMachines;
 using Xunit;
@@ -52,12 +51,12 @@ public sealed class ArrivingStoreTests : RaftScenario
         N3.ExpectsNothing();
     }
 
-    private protected override IStateMachine Wrap(TextMachine machine) => new Rows(count: 0);
+    private protected override IStateMachine Wrap(TextMachine machine) => new RowsMachine(count: 0);
 
     /// <summary>Returns the first part of a snapshot that has a row for each entry.</summary>
     private static InstallSnapshot Snapshot(Peer leader, long term, int last, int bytes = int.MaxValue)
     {
-        var state = WholeSnapshot.Of(new SessionTable(_ => default), new Rows(last));
+        var state = WholeSnapshot.Of(new SessionTable(_ => default), new RowsMachine(last));
         var point = new LogPoint(new LogIndex(last), new Term(2), TimeSpan.Zero);
         var data = state[..Math.Min(bytes, state.Length)];
         return new InstallSnapshot(Cluster, leader.Id, new Term(term), point, state.Length, 0, data, part: 1, round: 0);
@@ -77,17 +76,5 @@ public sealed class ArrivingStoreTests : RaftScenario
     {
         N4.Sends(new ClientQuery([new Query(1, default)], ReadConsistency.Stale));
         return TextMachine.Text(Assert.IsType<QueryAnswered>(Assert.Single(N4.Expects<ClientReplies>().Replies)).Result);
-    }
-
-    private sealed class Rows : StoredStateMachine
-    {
-        public Rows(int count)
-        {
-            for (var i = 0; i < count; i++) Table.Set($"row {i}", new byte[100]);
-        }
-
-        public override ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => default;
-
-        public override ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => TextMachine.Bytes($"{Table.Count} rows");
     }
 }

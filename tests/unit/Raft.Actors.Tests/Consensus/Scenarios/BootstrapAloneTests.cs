@@ -77,6 +77,22 @@ public sealed class BootstrapAloneTests : BootstrapScenario
         Assert.Equal(RaftRole.Leader, Status().Role);
     }
 
+    /// <summary>They expect other members, so they may found a cluster without it.</summary>
+    [Fact]
+    public void Once_its_settings_name_three_members_nodes_with_other_settings_do_not_let_it_lead()
+    {
+        Store([], term: 1, votedFor: null, members: 1);
+        Start(members: 3);
+        RaftRole RoleAfterPresence(int expect)
+        {
+            foreach (var peer in new[] { N2, N3 }) peer.Sends(new BootstrapPresence(ParticipantOf(peer), expect));
+            Advance(ElectionTimeout);
+            return Status().Role;
+        }
+
+        Assert.Equal((RaftRole.Follower, RaftRole.Leader), (RoleAfterPresence(expect: 2), RoleAfterPresence(expect: 3)));
+    }
+
     private AppendEntries Heartbeat(ClusterId cluster) =>
         new(cluster, N2.Id, new Term(9), new LogIndex(9), new Term(9), [], LogIndex.Zero, round: 1) { HasChangedMembers = true };
 

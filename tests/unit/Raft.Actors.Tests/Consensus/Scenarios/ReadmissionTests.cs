@@ -321,6 +321,29 @@ public sealed class ReadmissionTests : RaftScenario
     }
 
     [Fact]
+    public void What_a_peer_remembers_of_another_journal_of_the_node_proves_no_rollback()
+    {
+        Node(Terms(1), term: 1);
+
+        N2.Sends(new JournalForgot(Cluster, N2.Id, new Term(1), Number: 5, Position: 40));
+
+        Assert.False(Status().AwaitsReadmission);
+    }
+
+    [Fact]
+    public void A_node_that_awaits_readmission_keeps_its_new_number_whatever_a_peer_remembers()
+    {
+        Rejoins();
+        Settle();
+        var sought = Assert.Single(Disk.Events.OfType<ReadmissionSought>());
+
+        N2.Sends(new JournalForgot(Cluster, N2.Id, new Term(1), sought.Self.Journal, Position: long.MaxValue));
+
+        Settle();
+        Assert.Single(Disk.Events.OfType<ReadmissionSought>());
+    }
+
+    [Fact]
     public void No_entry_that_the_journal_knows_to_be_committed_is_ever_removed()
     {
         Store(Terms(1), term: 1, votedFor: null, members: 3);

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
@@ -23,6 +24,17 @@ public sealed class StateMachineFailureTests : RaftScenario
         EstablishedLeader(members: 1);
         Client.Proposes(TextMachine.Boom);
         StaysDown(HaltReason());
+    }
+
+    [Fact]
+    public void A_node_whose_state_machine_stops_before_it_has_a_cluster_halts()
+    {
+        Start();
+        Settle();
+
+        Sys.Stop(Assert.Single(((ActorRefWithCell)Disk.Reader).Children));
+
+        Assert.Contains("the state machine failed: it stopped", HaltReason(), StringComparison.Ordinal);
     }
 
     /// <summary>The command is in the log: a node that is restarted by hand meets it again and halts again.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Actors.Archives.Layout;
+using Raft.Actors.Archives.Reading;
 using Xunit;
 
 namespace Raft.Actors.Tests.Archives;
@@ -81,6 +82,26 @@ public sealed class DamagedArchiveTests
 
         Assert.Contains("1 can't be read (It is offline)", await _storage.RefusalAsync(), StringComparison.Ordinal);
         Assert.Equal("c", await _storage.RestoreAsync(history: 2));
+    }
+
+    [Fact]
+    public async Task A_verification_reports_a_lost_base_but_none_that_the_service_has_pruned_meanwhile()
+    {
+        var service = new FakeService(_storage, "a")
+        {
+            Pace = TimeSpan.FromSeconds(5),
+            Options = { Every = TimeSpan.FromSeconds(1), Keep = TimeSpan.FromMinutes(2) },
+        };
+        service.Start().Write("b").Write("c");
+        var contents = await ArchiveContents.ReadAsync(_storage.BucketOf(), default);
+        var newest = await contents.FindAsync(at: null, history: null, default);
+        Task VerifyAsync() => ArchiveVerification.RunAsync(contents[newest.History], newest, default);
+        _storage.Objects.Remove(_storage.NamesIn(ObjectNames.Bases(1))[0]);
+        await Assert.ThrowsAsync<InvalidDataException>(VerifyAsync);
+
+        for (var i = 0; i < 60; i++) service.Write("d");
+
+        Assert.Null(await Record.ExceptionAsync(VerifyAsync));
     }
 
     private void Damage(string name, string part)

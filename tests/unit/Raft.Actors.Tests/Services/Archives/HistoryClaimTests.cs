@@ -99,6 +99,25 @@ public sealed class HistoryClaimTests
     }
 
     [Fact]
+    public async Task A_leader_that_has_dropped_what_another_has_archived_goes_on_after_it_without_a_warning()
+    {
+        var first = Start("a");
+
+        // The other leader has a clock of its own, so that the first one stands still meanwhile.
+        var meanwhile = new FakeStorage();
+        foreach (var (name, bytes) in _storage.Objects) meanwhile.Objects[name] = bytes;
+        meanwhile.Run();
+        new FakeService(meanwhile, "abc") { Tags = first.Tags }.Start().Kill();
+        foreach (var (name, bytes) in meanwhile.Objects) _storage.Objects[name] = bytes;
+
+        first.Dropped = 3;
+        first.Write("bcd");
+
+        Assert.Equal(["abcd"], await HistoriesAsync());
+        Assert.Equal("", first.Warnings);
+    }
+
+    [Fact]
     public async Task A_new_key_replaces_only_the_history_of_its_own_service()
     {
         Start("abc").Kill();
