@@ -252,6 +252,11 @@ public sealed class CallTests
         Assert.Throws<ActorDefinitionException>(() => ActorCalls.CommandOf<ICounter>(one => _ = (one.Bump(), one.Bump())));
     }
 
+    [Fact]
+    public void A_reference_needs_an_interface_of_the_program() => Host.Test(async test => Assert.Equal(
+        "IActor is not an interface that derives from IActor.",
+        Assert.Throws<ActorDefinitionException>(() => test.Actors.Get<IActor>("a")).Message));
+
     private sealed class Decorator(Func<Task> pay) : IPayer
     {
         public Task Pay() => pay();

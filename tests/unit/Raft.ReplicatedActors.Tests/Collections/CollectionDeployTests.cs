@@ -132,6 +132,20 @@ public sealed class CollectionDeployTests
     }
 
     [Fact]
+    public void A_command_fails_if_it_drops_an_element_with_unknown_members_and_adds_an_equal_one_to_another_collection()
+    {
+        var things = new Things<Plain<Rows<SignedLine>>>();
+        things.Change("a", state => state.Lines = [new() { Lines = [new("one", "ann")] }, new()]);
+        var older = things.Deploy<Plain<Rows<Line>>>();
+
+        Fails.With<ActorFailedException>("would lose", () => older.Change("a", state =>
+        {
+            state.Lines[1].Lines.Add(state.Lines[0].Lines[0] with { });
+            state.Lines[0].Lines.Clear();
+        }));
+    }
+
+    [Fact]
     public void Members_that_a_build_lacks_stay_with_an_owner_that_moves_while_its_collection_is_copied()
     {
         var things = new Things<Plain<SignedPage>>();

@@ -70,6 +70,16 @@ public sealed class BackupTests : WorkerTests
         Assert.Equal("not all its members have started with this release", Bank.Hold.Hold(freezes: true));
     }
 
+    [Fact]
+    public void A_group_gives_no_backup_between_two_terms()
+    {
+        Node.StepDown();
+
+        Assert.Equal("its leader has yet to apply the log", Bank.Hold.Hold(freezes: true));
+        Node.FailOver();
+        Assert.Null(Bank.Hold.Hold(freezes: true));
+    }
+
     private static async Task<string> AddAsync(ActorContext context) =>
         $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}";
 }

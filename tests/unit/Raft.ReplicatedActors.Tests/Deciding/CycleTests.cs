@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Tests.Shapes;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -54,6 +56,17 @@ public sealed class CycleTests : IDisposable
         Pass(TimeSpan.Zero);
 
         Assert.All(visits, visit => Assert.True(visit.IsCompletedSuccessfully));
+    }
+
+    /// <summary>It may have finished since another group has learned of the call.</summary>
+    [Fact]
+    public void An_actor_without_work_tells_a_search_for_cycles_that_it_waits_for_nobody()
+    {
+        var name = Start(actors: 1, groups: 1)[0];
+
+        var waits = Deployments.Now(((ActorClient)_groups[0].Actors).OfHandlers.GetWaitsAsync($"Guest/{name}"));
+
+        Assert.Equal(new ActorWaits { Term = _groups[0].Node.Term.Value }, waits);
     }
 
     /// <returns>Names of actors, each in the group after that of the one before.</returns>

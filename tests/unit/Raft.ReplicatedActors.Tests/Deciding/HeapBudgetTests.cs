@@ -1,7 +1,10 @@
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Activations.Handlers;
 using Raft.ReplicatedActors.Collections;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Raft.ReplicatedActors.Tests.Shapes;
 using Xunit;
@@ -71,6 +74,20 @@ public sealed class HeapBudgetTests
         Assert.InRange(heap[HeapHolder.Handlers], 30 * Large, 40 * Large);
     }
 
+    [Theory]
+    [InlineData(10, 5000)]
+    [InlineData(Large, 0)]
+    public void A_tiny_state_or_a_reading_that_was_not_measured_leaves_the_weight_of_its_kind(int bytes, long allocated)
+    {
+        var weights = new StateWeights(new HeapBudget(24 << 20) { Measures = true });
+        var kind = _things.Bank.Catalog.Find("Thing")!;
+        weights.OnRead(kind, Large, allocated: 10 * Large);
+
+        weights.OnRead(kind, bytes, allocated);
+
+        Assert.Equal(10 * Large, weights.Of(kind, Large));
+    }
+
     [Fact]
     public void A_page_of_large_states_ends_early_and_the_next_ones_have_the_rest()
     {
@@ -92,6 +109,34 @@ public sealed class HeapBudgetTests
         Assert.Throws<OverloadedException>(() => Deployments.Now(_things.All.PageAsync(10)));
 
         Assert.Equal(_heap.Max, _heap[HeapHolder.Pages]);
+    }
+
+    [Fact]
+    public void A_page_that_finds_no_room_is_not_offered_in_parts_until_there_is_some()
+    {
+        var transfers = new Transfers(_things.Bank.Node, new GroupMemory(_heap, _things.Bank.Node));
+        TransferPart? Offer() => transfers.Offer(ByteString.CopyFromUtf8("page"), new byte[Large], partBytes: 10);
+        _heap.Add(HeapHolder.Pages, _heap.Max);
+
+        Assert.Null(Offer());
+        _heap.Add(HeapHolder.Pages, -_heap.Max);
+        Assert.Equal(Large, Offer()?.Length);
+    }
+
+    /// <summary>Nobody would resume it. A handler looks before it asks, so either can happen in between.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void No_handler_is_put_off_once_the_results_are_weighed_or_the_replica_has_stopped(bool hasStopped)
+    {
+        var (results, resumed) = (new UnweighedResults(maxBytes: 10), 0);
+        results.Add(11);
+        Assert.True(results.TryDefer(() => resumed++));
+
+        if (hasStopped) results.Stop();
+        else results.Add(-11);
+
+        Assert.Equal((1, false), (resumed, results.TryDefer(() => resumed++)));
     }
 
     [Theory]

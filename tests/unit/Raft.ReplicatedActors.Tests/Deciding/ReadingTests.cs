@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -23,6 +24,10 @@ public sealed class ReadingTests : WorkerTests
     [Fact]
     public void A_plain_query_may_reach_its_actor_again() =>
         Assert.Equal("7", Now(Get("a").AskAsync(Through("b", reads: false, Through("a", reads: false, Count())))));
+
+    [Fact]
+    public void Bytes_that_are_no_query_are_refused_as_such() =>
+        Fails.With<FormatException>("not a query of actors", () => Node.QueryAsync(new byte[] { 0xff }));
 
     private Look Count() => new(Script((state, _) => Task.FromResult($"{state.Count}")));
 

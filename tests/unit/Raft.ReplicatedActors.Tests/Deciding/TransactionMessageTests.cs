@@ -26,4 +26,20 @@ public sealed class TransactionMessageTests : WorkerTests
 
         Assert.Equal(["add 1", "add 2"], Scripts.Seen.Where(seen => seen.StartsWith("add", StringComparison.Ordinal)));
     }
+
+    /// <summary>The delivery of that message may itself be waiting for the transaction.</summary>
+    [Fact]
+    public void A_call_of_a_transaction_does_not_wait_for_an_earlier_message_to_its_callee()
+    {
+        Now(WorkAsync("t/cat", (_, context) =>
+        {
+            context.Tell<Worker>("t/bob", new Add(1));
+            return Task.FromResult("");
+        }));
+
+        var together = Get("t/cat").AskAsync(
+            new WorkTogether(Script(async (_, context) => $"{await context.Get<Worker>("t/bob").AskAsync(new Add(2))}")));
+
+        Assert.Equal("2", Now(together));
+    }
 }

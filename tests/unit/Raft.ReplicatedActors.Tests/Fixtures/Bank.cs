@@ -77,6 +77,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Report = Reports.Add,
             Log = this,
             Activity = new ActivityReporter(() => Now, () => Now, (_, stop) => Task.Delay(Timeout.Infinite, stop)),
+            SendHandoff = Handoffs.Add,
             AreSlotsRepaired = _ => AreSlotsRepaired,
         };
         Machine = NewMachine();
@@ -117,6 +118,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     /// <summary>What former leaders want to tell the group. A crash loses it, so only a test passes it on.</summary>
     public List<ActorCommand> Reports { get; } = [];
+
+    /// <summary>The slots that have left the group, and that nobody takes to their target.</summary>
+    public List<SlotHandoff> Handoffs { get; } = [];
 
     /// <summary>The handlers that failed.</summary>
     public List<string> Failures { get; } = [];

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.Effects;
@@ -111,6 +112,16 @@ public sealed class EventNameTests : IDisposable
     }
 
     [Fact]
+    public void With_a_codec_that_is_not_JSON_a_moved_class_is_the_one_if_it_writes_the_same_bytes()
+    {
+        bool IsCertain(params byte[] payload) =>
+            new StoredValue("Shipped", new() { Name = "Former.Shipped" }, ByteString.CopyFrom(payload))
+                .Identify(new ShippedCodec(), [typeof(Shipped)], assemblies: []).IsCertain;
+
+        Assert.Equal((true, false), (IsCertain(1, 2), IsCertain(1, 2, 3)));
+    }
+
+    [Fact]
     public void An_event_is_read_by_a_renamed_class_that_keeps_its_old_name()
     {
         var old = Old("Billed", """{"Id":1}""");
@@ -135,5 +146,17 @@ public sealed class EventNameTests : IDisposable
     {
         _delivered.Add(effect);
         return Task.CompletedTask;
+    }
+
+    /// <summary>A byte for each member.</summary>
+    private sealed class ShippedCodec : IRaftCodec
+    {
+        public void Write<T>(IBufferWriter<byte> bytes, T value)
+        {
+            var shipped = Assert.IsType<Shipped>(value);
+            bytes.Write([(byte)shipped.Id, (byte)shipped.Parcels]);
+        }
+
+        public T Read<T>(ReadOnlySequence<byte> bytes) => (T)(object)new Shipped(bytes.FirstSpan[0], bytes.FirstSpan[1]);
     }
 }

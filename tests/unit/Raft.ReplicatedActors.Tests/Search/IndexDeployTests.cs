@@ -86,6 +86,22 @@ public sealed class IndexDeployTests
     }
 
     [Fact]
+    public void A_leader_that_is_deposed_during_a_correction_appends_nothing_more()
+    {
+        var node = _first.Deploy<Reflecting<int>>().Deploy<Reflecting<long>>(holdsCommits: true).Bank.Node;
+
+        // The term ends on the turn after the one that applies the corrected entries.
+        node.Post(() =>
+        {
+            node.Commit();
+            node.Post(node.StepDown);
+        });
+        node.Run();
+
+        Assert.Equal(0, node.Uncommitted);
+    }
+
+    [Fact]
     public void A_leader_of_the_same_build_corrects_the_entries_that_a_setting_has_changed()
     {
         AppContext.SetData(nameof(Configured), "old");

@@ -210,6 +210,16 @@ public sealed class SearchTests
         Assert.Equal((true, true), (Save(1).HasResult, Save(2).HasRefused));
     }
 
+    [Fact]
+    public async Task An_operator_finds_the_actors_that_have_a_value_which_is_no_date()
+    {
+        Add(3);
+
+        var page = await _things.Bank.Inspector.States.SearchAsync("Thing", new StateSearch { Index = "Rank", Is = ["1"] });
+
+        Assert.Equal("n1", Assert.Single(page.Actors).Name);
+    }
+
     private static async Task<Things<Member>> ImportFromOrleansAsync(string members)
     {
         var things = new Things<Member>();

@@ -105,6 +105,24 @@ public sealed class HandoffTests
     }
 
     [Fact]
+    public void Slots_that_come_in_parts_arrive_with_the_last_one_although_parts_are_repeated_or_early()
+    {
+        Detach();
+        var data = _source.Slots.HandoffData;
+        (int, bool) Send(int offset, int end)
+        {
+            var bytes = ByteString.CopyFrom(data.Span[offset..end]);
+            var part = new HandoffPart { Slots = Moved, Length = data.Length, Offset = offset, Bytes = bytes };
+            var outcome = new MoveApplier(_target).Apply(new CommandContext(new LogIndex(1)), new MoveStep { Part = part });
+            return (HandoffReceipt.Parser.ParseFrom(outcome.Result).Received, _target.Slots.HasArrived(Moved.First));
+        }
+
+        Assert.Equal(
+            [(1, false), (1, false), (1, false), (2, false), (data.Length, true)],
+            [Send(0, 1), Send(0, 1), Send(2, data.Length), Send(1, 2), Send(2, data.Length)]);
+    }
+
+    [Fact]
     public void A_target_that_has_lost_an_arrival_gets_the_slots_without_their_actors()
     {
         Move();
@@ -137,14 +155,20 @@ public sealed class HandoffTests
         return store;
     }
 
-    /// <returns>What the target emits.</returns>
-    private IReadOnlyList<Effect> Move(params Effect[] undelivered)
+    private CommandContext Detach(params Effect[] undelivered)
     {
         var outbox = new Outbox();
         outbox.Restore(undelivered, isFirst: true);
         var context = new CommandContext(new LogIndex(1)) { Outbox = outbox };
         var detached = new DetachedSlots { Move = new SlotMove { Slots = Moved, Target = 1 }, Keys = { Key }, Slots = { 5 } };
         new MoveApplier(_source).Detach(context, detached);
+        return context;
+    }
+
+    /// <returns>What the target emits.</returns>
+    private IReadOnlyList<Effect> Move(params Effect[] undelivered)
+    {
+        var context = Detach(undelivered);
         var part =
             new HandoffPart { Slots = Moved, Length = _source.Slots.HandoffData.Length, Bytes = _source.Slots.HandoffData };
         new MoveApplier(_target).Apply(context, new MoveStep { Part = part });

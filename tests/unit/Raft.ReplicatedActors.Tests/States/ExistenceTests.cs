@@ -53,6 +53,17 @@ public sealed class ExistenceTests : IDisposable
         Assert.Equal("", await _bank.Actors.Get<Member>("ann").AskAsync(new Show("email")));
 
     [Fact]
+    public async Task An_assignment_of_the_state_by_the_activation_creates_the_actor_as_one_by_the_handler_does()
+    {
+        using var bank = new Bank(actors => actors.Add<Tally>(), decides: true);
+        var tally = bank.Actors.Get<Tally>("ann");
+
+        await tally.AskAsync(new Run([]));
+
+        Assert.Equal(["ann"], await bank.Actors.ListAsync<Tally>().ToListAsync());
+    }
+
+    [Fact]
     public async Task An_actor_that_does_not_exist_keeps_its_object_between_commands()
     {
         await Ann.AskAsync(new Run(["count"]));
@@ -261,6 +272,13 @@ public sealed class ExistenceTests : IDisposable
 
         protected override Task OnActivateAsync(CancellationToken cancellationToken) =>
             Task.FromResult(State.Email = "nobody@example.com");
+    }
+
+    public sealed class Tally : ReplicatedActor<List<int>>
+    {
+        public string Handle(Run run) => "";
+
+        protected override Task OnActivateAsync(CancellationToken cancellationToken) => Task.FromResult(State = []);
     }
 
     public sealed class TicketState

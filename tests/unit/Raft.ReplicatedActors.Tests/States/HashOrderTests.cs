@@ -50,6 +50,13 @@ public sealed class HashOrderTests
         Assert.Equal("[9,10]", Written(ImmutableSortedSet.Create(10, 9)));
     }
 
+    [Fact]
+    public void A_list_behind_an_interface_of_sets_and_lists_is_neither_sorted_nor_marked_as_a_set()
+    {
+        Assert.Equal("[2,1,1]", Written<ICollection<int>>([2, 1, 1]));
+        Assert.Equal("[2,1,1]", Written<ICollection<int>>(ImmutableList.Create(2, 1, 1)));
+    }
+
     private static string Written<T>(T arguments) =>
         Encoding.UTF8.GetString(Codec.WriteShared(arguments, WrittenAs.Arguments).Span);
 }
