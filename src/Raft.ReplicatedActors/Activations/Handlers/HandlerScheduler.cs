@@ -72,7 +72,8 @@ internal sealed class HandlerScheduler(
     /// <summary>Counts a run for operators. A transaction or a record can still fail one whose handler has returned.</summary>
     public void Count(HandlerJob job)
     {
-        if (job.StartedAt + job.Duration is { } ended) host.Activity?.Methods.OnEnded(job, ended);
+        if (job is { StartedAt: { } started, Duration: { } duration })
+            host.Activity?.Methods.OnEnded(job, duration, started + duration);
     }
 
     /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>

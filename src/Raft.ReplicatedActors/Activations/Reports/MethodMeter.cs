@@ -23,10 +23,9 @@ internal sealed class MethodMeter
     private readonly ConcurrentDictionary<(ActorKind Kind, string Name), Method> _methods = new();
 
     /// <summary>A run that a change of leader or a deadlock has ended says nothing about its method.</summary>
-    public void OnEnded(HandlerJob job, TimeSpan now)
+    public void OnEnded(HandlerJob job, TimeSpan duration, TimeSpan now)
     {
         if (job is { IsAbandoned: true, IsTimedOut: false } or { Transaction.Yields: true } or { RunsOnlyFilters: true }) return;
-        if (job.Duration is not { } duration) return;
         var method = _methods.GetOrAdd((job.Kind, job.Handler.Name), static _ => new Method());
         var period = method.PeriodOf(now.Ticks / PeriodTicks);
         Interlocked.Increment(ref period.Runs[StepOf(duration)]);
