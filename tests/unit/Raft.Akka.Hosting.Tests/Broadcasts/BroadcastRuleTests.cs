@@ -85,9 +85,9 @@ public sealed class BroadcastRuleTests
         var (watch, speaker) = (await test.Actors.StartedAsync<Said>(), test.Actors.Get<ISpeaker>("a"));
 
         // Only a commit on several nodes takes long enough for a tick. A failover ends the timer.
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 60; i++)
         {
-            await speaker.StartTicking();
+            if (i % 10 == 0) await speaker.StartTicking();
             await speaker.Count();
         }
 
