@@ -50,7 +50,9 @@ public sealed class ProgramTests
     private static async Task<string[]> TestAsync(ProgramFolder folder)
     {
         await using var tests = folder.Start(Tests, "Development");
-        return await tests.ExitCodeAsync() == 0 ? [] : [tests.Output];
+
+        // A release's tests compute for half a minute, and share the processors with those of other projects.
+        return await tests.ExitCodeAsync(TimeSpan.FromMinutes(5)) == 0 ? [] : [tests.Output];
     }
 
     private async ValueTask CheckAsync(FrozenProgram program)

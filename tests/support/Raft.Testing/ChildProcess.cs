@@ -107,16 +107,17 @@ public class ChildProcess : IAsyncDisposable
 
     /// <summary>Waits for the same, and returns the exit code.</summary>
     /// <exception cref="InvalidOperationException">The time is up.</exception>
-    public async Task<int> ExitCodeAsync()
+    public async Task<int> ExitCodeAsync(TimeSpan? patience = null)
     {
+        var limit = patience ?? Timeout;
         try
         {
-            await WaitForExitAsync().WaitAsync(Timeout);
+            await WaitForExitAsync().WaitAsync(limit);
             return _process.ExitCode;
         }
         catch (TimeoutException)
         {
-            throw Failure($"did not end within {Timeout.TotalSeconds} s");
+            throw Failure($"did not end within {limit.TotalSeconds} s");
         }
     }
 
