@@ -4,6 +4,8 @@ namespace Raft.Hosting.Tests.Broadcasts;
 
 public sealed record Said(string Text);
 
+public sealed record Tick : ICommand;
+
 public sealed class Notes
 {
     public List<string> Lines { get; init; } = [];
@@ -63,7 +65,7 @@ public sealed class Speaker(IActorClient injected) : ReplicatedActor<int>, ISpea
         for (var i = 0; i < messages; i++) Say(new string('x', length));
     }
 
-    public async Task StartTicking() => Context.StartTimer("tick", TimeSpan.Zero, TimeSpan.FromMilliseconds(1), TickAsync);
+    public async Task StartTicking() => Context.StartTimer("tick", TimeSpan.Zero, TimeSpan.FromMilliseconds(1), new Tick());
 
     public async Task Relay(string other)
     {
@@ -95,7 +97,8 @@ public sealed class Speaker(IActorClient injected) : ReplicatedActor<int>, ISpea
         return State;
     }
 
-    private async Task TickAsync() => Say($"tick {State}");
+    /// <summary>Only a synchronous handler starts before the previous command is committed.</summary>
+    public void Handle(Tick _) => Say($"tick {State}");
 
     private void Say(string text) => Context.GetBroadcast<Said>(Hall).Send(new Said(text));
 }
