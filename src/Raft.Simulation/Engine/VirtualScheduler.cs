@@ -11,7 +11,7 @@ namespace Raft.Simulation.Engine;
 /// </summary>
 internal sealed class VirtualScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
-    private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private readonly EventLoop _loop;
 
     public VirtualScheduler(Config config, ILoggingAdapter log)

@@ -96,6 +96,12 @@ internal sealed class RestoredService : SynchronizationContext, IStateMachineTur
         return service.Start();
     }
 
+    /// <summary>Sets the clock forward to a date, unless it is past that.</summary>
+    public void AdvanceTo(DateTimeOffset date)
+    {
+        if (date > UtcNow) _began = date - Now;
+    }
+
     /// <summary>Lets a caller use the service, which then runs until it has finished again.</summary>
     /// <returns>The caller's task.</returns>
     public Task Call(Func<IActorClient, Task> caller)

@@ -50,6 +50,10 @@ internal sealed class RestoredTrips(ActorCatalog catalog, SimulatedWorld world, 
             restored =>
             {
                 var trips = TripsOf(restored);
+
+                // A trip waits for dates, and a leader whose clock had jumped may have set them hours ahead.
+                foreach (var entry in trips.Values.SelectMany(trip => trip.History))
+                    restored.AdvanceTo(DateTimeOffset.FromUnixTimeMilliseconds(entry.At));
                 copy.CopyFrom(provider, key => trips.Any(trip => audit.Courses[trip.Key].HadBegun(key, trip.Value)));
             },
             isDrill);

@@ -166,9 +166,22 @@ internal sealed class TripWorkload(ActorProgram program) : ActorWorkload(program
             "it begins one of its steps");
     }
 
+    /// <summary>A trip waits for dates, and a leader whose clock had jumped may have set them hours ahead.</summary>
+    private void CatchUpWithJumps()
+    {
+        var latest = DateTimeOffset.FromUnixTimeMilliseconds(
+            _audit.Open.SelectMany(course => course.Stored.History).Select(entry => entry.At).DefaultIfEmpty().Max());
+        foreach (var process in Group.World.Hosts.Select(host => host.Process).OfType<HostProcess>())
+        {
+            var lead = latest - (VirtualScheduler.Epoch + process.Clock(Group.Loop.Now) + process.WallClockError);
+            if (lead > TimeSpan.FromMinutes(1)) process.WallClockError += lead;
+        }
+    }
+
     private void Continue(SeededRandom random) => Group.Loop.Schedule(random.Between(TimeSpan.Zero, LongestPause), () =>
     {
         Continue(random);
+        if (_growth.HaveFaultsEnded) CatchUpWithJumps();
         if (_growth.AnyProcess() is not { } process) return;
         if (Group.World.IsLoaded) _callers.Order(ProcessOf(process));
         _callers.Resume(ProcessOf(process));
