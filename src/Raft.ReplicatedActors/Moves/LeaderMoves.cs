@@ -143,6 +143,9 @@ internal sealed class LeaderMoves(
         _hasSeenLastSlots |= before == Slot.MaxCount;
         _index = new SlotIndex(store, scheduler.Catalog, scheduler.Turns, Host.MoveLimits, before);
         foreach (var activation in sequencer.Activations.All) _index.Add(activation.Key);
+
+        // A deleted actor may have left messages, which those of the next one with its name must not overtake.
+        foreach (var sender in Lanes.SendersIn(leader.Undelivered)) _index.Add(sender);
         sequencer.Activations.OnActivated = _index.Add;
         _index.Build(DetachSlots);
     }

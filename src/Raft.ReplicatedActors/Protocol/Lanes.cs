@@ -40,6 +40,10 @@ internal static class Lanes
     /// <summary>Returns the name of a lane in an outbox, from the keys of two actors.</summary>
     public static string Between(string sender, string receiver) => $"{sender.Length} {sender}{receiver}";
 
+    /// <summary>Returns the key of the sender of each message in an outbox.</summary>
+    public static IEnumerable<string> SendersIn(IEnumerable<Effect> outbox) =>
+        outbox.Select(effect => MessageIn(effect)?.Sender).OfType<string>();
+
     /// <summary>Returns the last message of each lane of some senders.</summary>
     /// <param name="outbox">The effects of a group, in order.</param>
     /// <param name="group">The number of that group.</param>

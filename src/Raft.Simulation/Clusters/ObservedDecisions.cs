@@ -73,6 +73,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public TimeSpan MemoryOf(bool hasKey) => leader.MemoryOf(hasKey);
 
+        public IEnumerable<Effect> Undelivered => leader.Undelivered;
+
         public void Measure(LaneSizes sizes) => leader.Measure(sizes);
 
         public void Append(ReadOnlyMemory<byte> entry)

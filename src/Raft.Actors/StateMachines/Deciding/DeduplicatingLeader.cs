@@ -72,6 +72,8 @@ internal sealed class DeduplicatingLeader(
     public TimeSpan MemoryOf(bool hasKey) => hasKey ? settings.IdempotencyKeyLifetime : settings.SessionTimeout;
 
     /// <inheritdoc/>
+    public IEnumerable<Effect> Undelivered => state.Outbox.All;
+
     public void Measure(LaneSizes sizes) => state.Outbox.Measure(sizes, LogTime);
 
     public void OnAccepted(IReadOnlyList<RelayedCommand> commands)

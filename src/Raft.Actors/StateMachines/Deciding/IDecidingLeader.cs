@@ -33,6 +33,9 @@ internal interface IDecidingLeader
     /// <inheritdoc cref="MemberReports"/>
     MemberReports Members { get; }
 
+    /// <inheritdoc cref="IOutbox.All"/>
+    IEnumerable<Effect> Undelivered { get; }
+
     /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
     bool KeepsKeysFrom(TimeSpan time);
 

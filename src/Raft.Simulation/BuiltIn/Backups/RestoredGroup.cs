@@ -47,6 +47,8 @@ internal sealed class RestoredGroup : IDecidingLeader
 
     public TimeSpan MemoryOf(bool hasKey) => TimeSpan.FromHours(1);
 
+    public IEnumerable<Effect> Undelivered => _undelivered;
+
     public void Measure(LaneSizes sizes)
     {
         _sizes = sizes;

@@ -119,6 +119,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public TimeSpan MemoryOf(bool hasKey) => TimeSpan.FromHours(hasKey ? 24 : 1);
 
+    public IEnumerable<Effect> Undelivered => Outbox.All;
+
     public void Measure(LaneSizes sizes) => Outbox.Measure(sizes, clock());
 
     /// <summary>Until the next term, the leader is one of release 0.2, which appends the commands themselves.</summary>

@@ -38,6 +38,24 @@ public sealed class LeavingSlotTests : WorkerTests
         Assert.Equal([open], Entries.ParseHandoff(Assert.Single(Bank.Handoffs).Data)!.Shared.OpenCommands);
     }
 
+    [Fact]
+    public void The_messages_of_a_deleted_actor_hold_back_those_of_the_next_one_with_its_name_after_a_move()
+    {
+        Now(WorkAsync("ann", (_, context) =>
+        {
+            context.Tell<Worker>("bob", new Append("farewell"));
+            context.Delete();
+            return Task.FromResult("");
+        }));
+        Bank.Restart();
+
+        BeginToLeave();
+        Node.Commit();
+
+        var lane = Assert.Single(Entries.ParseHandoff(Assert.Single(Bank.Handoffs).Data)!.Lanes);
+        Assert.Equal(("Worker/ann", "Worker/bob"), (lane.Sender, lane.Receiver));
+    }
+
     private void BeginToLeave()
     {
         Node.HoldsCommits = true;
