@@ -12,7 +12,7 @@ internal static class Campaigns
 
     /// <summary>
     /// Whether the node campaigns because its leader asked it to: it received TimeoutNow in the previous term. A leader
-    /// that sent it may take the place of its successor.
+    /// whose transfer has failed may take the place of its successor, also before it has sent that (docs/design/reads.md).
     /// </summary>
     public static bool IsAsked(IReadOnlySet<Term> timeoutsNow, NodeState candidate) =>
         timeoutsNow.Contains(new Term(candidate.Term.Value - 1));

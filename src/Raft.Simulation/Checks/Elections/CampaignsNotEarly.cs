@@ -26,6 +26,7 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
             return;
         }
 
+        if (change.After.IsTransferring) waiting.TimeoutsNow.Add(change.After.Term);
         waiting.FastestRate = Math.Max(waiting.FastestRate, change.Node.ClockRate);
         if (Campaigns.IsCampaign(change) && !Campaigns.IsAsked(waiting.TimeoutsNow, change.After)
             && !(cluster.Settings.IsPreVoteOn && cluster.MembersOf(change.Node) is { IsChanged: false, Voters.Count: 1 }))

@@ -44,6 +44,7 @@ internal sealed class CampaignsWithPreVotes() : Check("campaigns with pre-votes"
             memory.Attempts.Clear();
         }
 
+        if (change.After.IsTransferring) memory.TimeoutsNow.Add(change.After.Term);
         if (cluster.Settings.IsPreVoteOn && Campaigns.IsCampaign(change)) Compare(cluster, change, memory);
     }
 
