@@ -30,10 +30,14 @@ internal sealed class ActorJob(
     private const int MaxFollowerBytes = 1 << 20;
 
     private int _unweighed;
+    private ImmutableList<string> _awaitedReceivers = [];
 
     public CommandSequencer Sequencer => sequencer;
 
     public Activation Activation => activation;
+
+    /// <summary>The keys of the actors whose receipt of earlier messages its handler awaits. Thread-safe.</summary>
+    public ImmutableList<string> AwaitedReceivers => Volatile.Read(ref _awaitedReceivers);
 
     /// <summary>The client's command; null if nobody waits for the decision.</summary>
     public IPendingCommand? Command { get; set; }
@@ -200,6 +204,10 @@ internal sealed class ActorJob(
         : Command is { HasKey: true, Identity: { } own } && Host.NameOfGroup is { } nameOf
             ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
         : Command?.Identity ?? $"{sequencer.Source}/{sequencer.Term.Value}/{Number}";
+
+    /// <summary>The handler begins or ends a wait for its actor's messages to another. Thread-safe.</summary>
+    public void AwaitReceiver(string receiver, bool isWaiting) =>
+        ImmutableInterlocked.Update(ref _awaitedReceivers, all => isWaiting ? all.Add(receiver) : all.Remove(receiver));
 
     /// <summary>Returns the next run of a command whose transaction has given way, or whose state has found no room.</summary>
     public ActorJob Again(int growsTo = 0) => new(sequencer, Scheduler, activation, Call, (Kind, Handler))

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations.Handlers;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Storage;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -28,7 +29,9 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
         var isAwaited = job.Call.Chain.Count > 0 || job.Inner is not null || job.Resumed is not null;
         if (Memory.TryHold(ref activation.Bytes, bytes, isAwaited)) return true;
         if (activation.Unsettled > 0) return false;
-        if (Memory.MayOverdraw(job.Call))
+        var cause = CauseOf(job);
+        if (cause.Chain.Count > 0 && Memory.TryHold(ref activation.Bytes, bytes, isAwaited: true)) return true;
+        if (Memory.MayOverdraw(cause))
         {
             Memory.Hold(ref activation.Bytes, bytes);
             Memory.OnOverdrawn(job);
@@ -39,7 +42,7 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
         (activation.Tentative, activation.Instance) = (null, null);
         if (activation.AwaitsMemory) return false;
         activation.AwaitsMemory = true;
-        Memory.Wait(bytes, job.Call, isAwaited, () =>
+        Memory.Wait(bytes, () => CauseOf(job), isAwaited, () =>
         {
             activation.AwaitsMemory = false;
             wake(activation);
@@ -77,6 +80,22 @@ internal sealed class CommandMemory(HandlerScheduler scheduler, Action<Activatio
     /// <summary>Returns what a job that has returned stores or sends; 0 if that is little. Any thread may ask.</summary>
     public static int LargeSizeOf(ActorJob job) =>
         Math.Max(job.After?.State.Length is int bytes and > SmallBytes ? bytes : 0, SentBy(job));
+
+    /// <summary>Returns the calls of an actor's queues that handlers await, as calls with the chains of those handlers.</summary>
+    private static IEnumerable<Call> AwaitedAt(Activation activation)
+    {
+        foreach (var queued in activation.Waiting.Concat(activation.Joining ?? []))
+        {
+            if (queued.Call.Chain.Count > 0) yield return queued.Call;
+            else if (queued.Sequencer.Activations.Find(queued.Call.Sender)?.Running is { } sender
+                && sender.AwaitedReceivers.Contains(activation.Key))
+                yield return new Call { Chain = { sender.Call.Chain, sender.Key } };
+        }
+    }
+
+    /// <summary>Whoever awaits a call awaits the jobs before it. Returns the most urgent such call, or the job's own.</summary>
+    private Call CauseOf(ActorJob next) =>
+        AwaitedAt(next.Activation).FirstOrDefault(Memory.MayOverdraw) ?? AwaitedAt(next.Activation).FirstOrDefault(next.Call);
 
     private static int SentBy(ActorJob job) =>
         job.Change is { Steps.Count: > 0 } change && change.CalculateSize() is > SmallBytes and var bytes ? bytes : 0;

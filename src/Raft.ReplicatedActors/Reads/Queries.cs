@@ -124,7 +124,7 @@ internal sealed class Queries(HandlerScheduler scheduler, ActorStore store, int 
     private void AwaitMemory(long bytes, Call call, IPendingQuery pending, (ActorKind, MessageHandler) found)
     {
         var releases = _releases;
-        scheduler.Memory.Wait(bytes, call, isAwaited: call.Chain.Count > 0, () =>
+        scheduler.Memory.Wait(bytes, () => call, isAwaited: call.Chain.Count > 0, () =>
         {
             _pending--;
             pending.OnReading();

@@ -74,6 +74,7 @@ internal sealed class DeduplicatingLeader(
     /// <inheritdoc/>
     public IEnumerable<Effect> Undelivered => state.Outbox.All;
 
+    /// <inheritdoc/>
     public void Measure(LaneSizes sizes) => state.Outbox.Measure(sizes, LogTime);
 
     public void OnAccepted(IReadOnlyList<RelayedCommand> commands)

@@ -133,8 +133,16 @@ internal sealed class MessageOrder(ActorJob job, Func<Call, Task> send, Func<Tim
 
     private async Task AwaitOutboxAsync(string receiver)
     {
-        for (var time = FirstPause; job.Sequencer.Outbox.HasMessages(job.Key, receiver); time = time < MaxPause ? 2 * time : time)
-            await pause(time).ConfigureAwait(true);
+        job.AwaitReceiver(receiver, isWaiting: true);
+        try
+        {
+            for (var time = FirstPause; job.Sequencer.Outbox.HasMessages(job.Key, receiver); time *= time < MaxPause ? 2 : 1)
+                await pause(time).ConfigureAwait(true);
+        }
+        finally
+        {
+            job.AwaitReceiver(receiver, isWaiting: false);
+        }
     }
 
     /// <summary>Takes a one-way call out of the commit. <see cref="RequireAnswersAsync"/> sees all of this or none.</summary>

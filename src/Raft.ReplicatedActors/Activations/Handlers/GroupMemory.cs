@@ -119,9 +119,13 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     }
 
     /// <summary>Has a call try again when there may be room for it.</summary>
-    public void Wait(long bytes, Call call, bool isAwaited, Action retry)
+    /// <param name="bytes">What it needs.</param>
+    /// <param name="cause">Returns the call for whose sake it would begin now. A handler may come to await it meanwhile.</param>
+    /// <param name="isAwaited">Whether admitted work waits for it.</param>
+    /// <param name="retry">Tries again.</param>
+    public void Wait(long bytes, Func<Call> cause, bool isAwaited, Action retry)
     {
-        (isAwaited ? _awaited : _others).AddLast(new Waiter(bytes, call, retry));
+        (isAwaited ? _awaited : _others).AddLast(new Waiter(bytes, cause, retry));
         _timer ??= turns.Schedule(LookInterval, Look);
     }
 
@@ -146,6 +150,14 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
     private void Look()
     {
         _timer = null;
+        for (var (node, next) = (_others.First, _others.First); node is not null; node = next)
+        {
+            next = node.Next;
+            if (node.Value.Cause().Chain.Count == 0) continue;
+            _others.Remove(node);
+            _awaited.AddLast(node);
+        }
+
         Serve();
         if (_awaited.Count + _others.Count > 0) _timer ??= turns.Schedule(LookInterval, Look);
     }
@@ -159,7 +171,7 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
         }
 
         Serve(_awaited, isAwaited: true);
-        if (_awaited.FirstOrDefault(one => MayOverdraw(one.Call)) is { } next && _awaited.Remove(next)) next.Retry();
+        if (_awaited.FirstOrDefault(one => MayOverdraw(one.Cause())) is { } next && _awaited.Remove(next)) next.Retry();
         Serve(_others, isAwaited: false);
     }
 
@@ -183,5 +195,5 @@ internal sealed class GroupMemory(HeapBudget budget, IStateMachineTurns turns)
         });
     }
 
-    private sealed record Waiter(long Bytes, Call Call, Action Retry);
+    private sealed record Waiter(long Bytes, Func<Call> Cause, Action Retry);
 }

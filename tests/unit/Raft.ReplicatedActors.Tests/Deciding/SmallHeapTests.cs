@@ -41,6 +41,35 @@ public sealed class SmallHeapTests : WorkerTests
         Assert.All(calls, call => Assert.Equal("end", Now(call)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void What_stands_before_an_awaited_call_does_not_wait_for_the_memory_of_its_caller(bool isMessageOfCaller)
+    {
+        foreach (var name in (string[])["a", "b", "c", "callee"]) Fill(name);
+        if (isMessageOfCaller) Now(WorkAsync("a", (_, context) => Told(context)));
+        Task<string>[] calls = [.. "abc".Select(name => WorkAsync($"{name}", async (_, context) =>
+        {
+            await Gate.Task;
+            if (name != 'a') await new TaskCompletionSource().Task;
+            return $"{await context.Get<Worker>("callee").AskAsync(new Add(1))}";
+        }))];
+        var before = isMessageOfCaller ? Bank.DeliverAsync(Node.Outbox.All.Single()) : Get("callee").AskAsync(new Add(1));
+        Pass(TimeSpan.FromMilliseconds(100));
+        Assert.False(before.IsCompleted);
+
+        OpenGate();
+        for (var i = 0; i < 30; i++) Pass(TimeSpan.FromMilliseconds(20));
+
+        Assert.Equal("2", Now(calls[0]));
+
+        static Task<string> Told(ActorContext context)
+        {
+            context.Tell<Worker>("callee", new Add(1));
+            return Task.FromResult("");
+        }
+    }
+
     [Fact]
     public void Handlers_that_gather_large_answers_take_turns()
     {
