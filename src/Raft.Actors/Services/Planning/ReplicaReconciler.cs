@@ -107,6 +107,7 @@ internal sealed class ReplicaReconciler
             return;
         }
 
+        if (entry.IsHostedBy(Self) && !replica.Runs && await IsLongGoneAsync(entry).ConfigureAwait(false)) return;
         var begins = new CatalogCommand { Begins = new NodeOfGroup(entry.Created, Self.Value) };
         if (entry.IsHostedBy(Self)) await KeepAsync(replica, entry).ConfigureAwait(false);
         else if (entry.IsFormed) await Follower.Catalog.ProposeAsync(begins).ConfigureAwait(false);
@@ -114,6 +115,22 @@ internal sealed class ReplicaReconciler
         var statuses = await _inquiries.AskAllAsync(entry.Id, _process.Known.Select(member => member.Id)).ConfigureAwait(false);
         if (statuses.All(status => status.Role != RaftRole.Leader)) throw new NoAnswerException($"{entry.Id} has no leader.");
         await Follower.Formation.RecordAsync(entry, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>An old copy of the catalogue may name a forgotten group, whose new journal nobody would delete.</summary>
+    private async Task<bool> IsLongGoneAsync(CatalogEntry entry)
+    {
+        try
+        {
+            if (await _process.HasJournalAsync(entry).ConfigureAwait(false)) return false;
+        }
+        catch (IOException)
+        {
+            // The node says what is wrong with its journal.
+            return false;
+        }
+
+        return await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false) is null;
     }
 
     /// <summary>While nobody knows where a group is, each process that may have a journal of it runs a node.</summary>

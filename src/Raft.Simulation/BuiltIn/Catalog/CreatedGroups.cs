@@ -53,13 +53,6 @@ internal sealed class CreatedGroups : CatalogGroups
     public override void OnDeleting(SimulatedReplica replica) =>
         _followed.Violated($"group {replica.Settings.Group} was not dropped", $"{replica} deletes its journal");
 
-    /// <summary>
-    /// A process that has lost its disk replays the catalogue, and may begin a journal of a group that was dropped long ago. If
-    /// it crashes then, that first event stays.
-    /// </summary>
-    private static bool HasData(SimulatedNode node) =>
-        node.Disk.Rows > (node.View is { Former: not null, Disk.Cluster: null } ? 1 : 0);
-
     /// <summary>Returns the leader, if all hosts have a voter that follows it.</summary>
     private static NodeId? LeaderOf(SimulatedGroup group) =>
         group.Committed.Members?.VoterIds.Length == group.Nodes.Count && Recovery.HasConverged(group)
@@ -92,7 +85,7 @@ internal sealed class CreatedGroups : CatalogGroups
         return Created.Where(group => listed.All(entry => entry.Id != group.Settings.Group))
             .SelectMany(group => group.Nodes.Cast<SimulatedReplica>())
             .Select(node => node.IsOccupied ? $"{node} runs the dropped group {node.Settings.Group}"
-                : HasData(node) ? $"{node} has data of the dropped group {node.Settings.Group}"
+                : node.Disk.Rows > 0 ? $"{node} has data of the dropped group {node.Settings.Group}"
                 : null)
             .FirstOrDefault(problem => problem is not null);
     }
