@@ -27,6 +27,20 @@ public sealed class SnapshotLogTests : RaftScenario
     }
 
     [Fact]
+    public void A_snapshot_keeps_none_of_the_entries_that_the_state_machine_wants_replaced()
+    {
+        Store(Terms(1, 1, 1), term: 1, votedFor: null, members: 1);
+        Start(members: 1, settings: "raft.snapshot-keep-entries = 100");
+        Advance(ElectionTimeout);
+        var machine = CreateTestProbe();
+
+        Tell(new ReplaceEntries(new LogIndex(2)), machine.Ref);
+
+        machine.ExpectMsg<SnapshotTaken>();
+        Assert.Equal(new LogIndex(3), Status().FirstLogIndex);
+    }
+
+    [Fact]
     public void Entries_that_came_before_its_first_part_are_written_again_in_parts()
     {
         FollowerOf(Terms(1, 1, 1, 1), commit: 2);
