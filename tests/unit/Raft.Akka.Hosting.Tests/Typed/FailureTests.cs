@@ -95,7 +95,8 @@ public sealed class FailureTests
 
         Assert.Equal(1, await gate.Stage(refuses: false));
 
-        // Now the actor exists, and its object could be kept.
+        // Only the object of an actor that exists could be kept.
+        await gate.Add(fails: false);
         await Assert.ThrowsAsync<ActorRefusedException>(() => gate.Stage(refuses: true));
         Assert.Equal(1, await gate.Stage(refuses: false));
     });

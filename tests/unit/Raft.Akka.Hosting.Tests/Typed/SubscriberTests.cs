@@ -12,6 +12,9 @@ public sealed class SubscriberTests
     {
         Task Post(string text, bool refuses = false);
 
+        [OneWay]
+        Task Greet();
+
         Task Quit();
 
         [ReadOnly]
@@ -25,6 +28,8 @@ public sealed class SubscriberTests
         Task FollowAll(IAuthor[] authors, bool refuses = false);
 
         Task Replace(IAuthor author);
+
+        Task Visit(IAuthor author);
 
         Task FollowNumbers(IAuthor author);
 
@@ -108,10 +113,11 @@ public sealed class SubscriberTests
 
     [Fact]
     public void The_end_of_a_deleted_subscribers_subscription_spares_that_of_its_successor() =>
-        Host().Services(services => services.AddSingleton<IActorFilter, DelaysOneEnd>()).Test(async test =>
+        Host().Services(services => services.AddSingleton<IActorFilter, FailsFirstGreeting>()).Test(async test =>
         {
             var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
             await bob.Follow(ann);
+            await bob.Visit(ann);
             await bob.Quit();
 
             await bob.Follow(ann);
@@ -270,13 +276,13 @@ public sealed class SubscriberTests
     private static ActorSimulation Fans() =>
         Simulate.Actors(actors => actors.Add<Author>().Add<Fan>().PlaceBy<Fan>(name => name));
 
-    /// <summary>A message that has failed comes again later, and no command waits for it.</summary>
-    private sealed class DelaysOneEnd : IActorFilter
+    /// <summary>A message that has failed comes again later, and the messages behind it wait for it.</summary>
+    private sealed class FailsFirstGreeting : IActorFilter
     {
-        private int _ends;
+        private int _greetings;
 
         public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
-            $"{message.Body}".Contains("IsOn = False", StringComparison.Ordinal) && ++_ends == 1
+            message.Method?.Name == nameof(IAuthor.Greet) && ++_greetings == 1
                 ? throw new InvalidOperationException("Not now.")
                 : proceed();
     }
@@ -295,6 +301,8 @@ public sealed class SubscriberTests
             Context.Publish(new Drafts.Posted(++State));
             if (refuses) throw new ActorRefusedException("No.");
         }
+
+        public Task Greet() => Task.CompletedTask;
 
         public async Task Quit() => Context.Delete();
 
@@ -335,6 +343,8 @@ public sealed class SubscriberTests
             await author.Quit();
             await Context.SubscribeAsync<Posted>(author);
         }
+
+        public Task Visit(IAuthor author) => author.Greet();
 
         public Task FollowNumbers(IAuthor author) => Context.SubscribeAsync<int>(author);
 

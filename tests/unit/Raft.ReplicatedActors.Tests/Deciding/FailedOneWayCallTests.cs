@@ -54,6 +54,27 @@ public sealed class FailedOneWayCallTests : WorkerTests
     }
 
     [Fact]
+    public void One_that_has_failed_ahead_of_a_command_sends_no_other_command_when_it_leaves_with_the_commit()
+    {
+        var tries = 0;
+        var failingOnce = new Work(Script(async (state, context) =>
+        {
+            await context.Get<Worker>(++tries == 1 ? "dan" : "eve").AskAsync(new Add(1));
+            return tries == 1 ? throw new IOException() : $"{++state.Count}";
+        }));
+        Now(WorkAsync("ann", async (_, context) =>
+        {
+            context.Add(new TellActor(typeof(Worker), "bob", failingOnce), isOneWayCall: true);
+            return $"{await Record.ExceptionAsync(() => context.Get<Worker>("bob").AskAsync(new Add(10)))}";
+        }));
+
+        _ = Bank.BeginDelivery();
+        Pass(TimeSpan.FromSeconds(31));
+
+        Assert.Equal((2, 0, 1, 0), (tries, CountOf("bob"), CountOf("dan"), CountOf("eve")));
+    }
+
+    [Fact]
     public async Task One_that_its_group_has_not_answered_fails_its_sender_despite_a_catch_and_is_not_overtaken()
     {
         var failure = await Assert.ThrowsAsync<ActorFailedException>(() => WorkAsync("ann", async (_, context) =>
