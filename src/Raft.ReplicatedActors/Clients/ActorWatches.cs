@@ -117,6 +117,10 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
             {
                 throw StoppedWatch.Of(e);
             }
+            catch (RaftClientException e) when (e.IsClientStopped)
+            {
+                throw StoppedWatch.Of(e);
+            }
             catch (RaftClientException e)
                 when (e is not RequestRefusedException && cursor.Position is not null && clock() - began < MaxOutage)
             {

@@ -163,17 +163,18 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
         if (_reply.TrySetException(exception)) OnEnded?.Invoke();
     }
 
-    public void OnClientStopped() => GiveUp("The client was stopped");
+    public void OnClientStopped(bool isForGood = true) => GiveUp("The client was stopped", isForGood);
 
     /// <summary>
     /// Fails the request. The outcome of a command that a node may have accepted is unknown, and one with a key may have been
     /// applied for another request.
     /// </summary>
-    public void GiveUp(string why)
+    public void GiveUp(string why, bool isClientStopped = false)
     {
+        var effect = Key is null ? "nothing was done" : "this attempt changed nothing";
         if (Kind == RequestKind.Command && MayBeDone)
             Fail(new OutcomeUnknownException($"{why}; the command may or may not have been applied, now or later."));
         else
-            Fail(new RaftUnavailableException($"{why}; {(Key is null ? "nothing was done" : "this attempt changed nothing")}."));
+            Fail(new RaftUnavailableException($"{why}; {effect}.") { IsClientStopped = isClientStopped });
     }
 }

@@ -76,19 +76,19 @@ internal sealed partial class RaftClientActor(
         Limits?.Add(this, () => [new(LimitNames.ClientRequests, UnderWay, _settings.MaxPendingRequests)]);
 
     /// <inheritdoc/>
-    protected override void PreRestart(Exception reason, object message) => GiveUpPending();
+    protected override void PreRestart(Exception reason, object message) => GiveUpPending(isStopped: false);
 
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        GiveUpPending();
+        GiveUpPending(isStopped: true);
         OnStopped?.Invoke();
     }
 
-    private void GiveUpPending()
+    private void GiveUpPending(bool isStopped)
     {
         Limits?.Remove(this);
-        foreach (var request in _pending.Values.Where(r => r != _opening)) request.OnClientStopped();
+        foreach (var request in _pending.Values.Where(r => r != _opening)) request.OnClientStopped(isForGood: isStopped);
     }
 
     private void OnRequest(ClientRequest request)

@@ -13,6 +13,9 @@ public abstract class RaftClientException : Exception
 
     /// <inheritdoc cref="Protocol.RequestRefused.Code"/>
     internal string? Code { get; init; }
+
+    /// <summary>Whether a request that has changed nothing has failed because its client was stopped.</summary>
+    internal bool IsClientStopped { get; init; }
 }
 
 /// <summary>
