@@ -36,8 +36,6 @@ internal sealed class AkkaEnvironment(ActorSystem system, NamedActors actors, Wo
 
     public TimeSpan Now => system.Scheduler.HighResMonotonicClock;
 
-    public NodeArchiving? Archiving => NodeArchiving.Of(system);
-
     public Debugging Debugging => Debugging.Of(system);
 
     public ServiceClock? Clock => ServiceClock.Of(system);

@@ -120,6 +120,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         CaptureCanonical = CaptureCanonical,
         HasNewLayout = () => _store.Inboxes.Counts.Any(),
         ComparesAt = () => ComparesAt,
+        AwaitsFormat = () => AwaitsFormat,
         ReadLimits = _ => ReadLimits(),
     };
 

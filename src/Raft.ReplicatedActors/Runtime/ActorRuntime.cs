@@ -5,7 +5,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations.Calls;
 using Raft.ReplicatedActors.Activations.Handlers;
@@ -151,7 +150,7 @@ internal sealed class ActorRuntime : ISetHost
             Debugging = _process.Debugging,
             Clock = _process.Clock,
         };
-        var machine = new ActorStateMachine(
+        return new ActorStateMachine(
             _actors.Catalog,
             _actors.MaxActiveActors,
             new RecentCommands(_actors.RecentCommands, () => _process.Now),
@@ -160,8 +159,6 @@ internal sealed class ActorRuntime : ISetHost
         {
             OnGroups = stored => _actors.Count.OnStored(number, stored),
         };
-        _process.Archiving?.AwaitsFormat[new GroupId(name)] = () => machine.AwaitsFormat;
-        return machine;
     }
 
     public async Task<bool> HasAllGroupsAsync(CancellationToken cancellationToken)

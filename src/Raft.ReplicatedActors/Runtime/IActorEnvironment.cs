@@ -15,9 +15,6 @@ internal interface IActorEnvironment : ICallerEnvironment
 
     DateTimeOffset UtcNow { get; }
 
-    /// <summary>Null if the service has no automatic backups.</summary>
-    NodeArchiving? Archiving { get; }
-
     /// <summary>Null unless the application has a clock of its own. That of a simulation is its scheduler's.</summary>
     ServiceClock? Clock => null;
 

@@ -65,8 +65,6 @@ internal sealed class ActorProcess : IActorEnvironment, ICallSender, IWorkerSimu
     /// <summary>A simulated process is killed, and nothing in it runs again.</summary>
     public CancellationToken Stopping => CancellationToken.None;
 
-    public NodeArchiving? Archiving => Process.Archiving;
-
     public CallMeter Meter => Client.Meter;
 
     StatelessWorkers? ICallSender.Workers => Client.Workers;

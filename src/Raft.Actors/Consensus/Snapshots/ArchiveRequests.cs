@@ -12,7 +12,7 @@ namespace Raft.Actors.Snapshots;
 internal sealed class ArchiveRequests(
     NodeContext node, IRaftState state, StateMachineLink machine, LogReader reader, SignedLog? signed)
 {
-    private readonly UnarchivedEntries? _entries = node.Settings.Attached.Archiving is { } process ? new(process) : null;
+    private readonly UnarchivedEntries? _entries = node.Settings.Attached.Archiving?.Budget is { } budget ? new(budget) : null;
     private (TimeSpan At, DateTimeOffset? Oldest) _restorable = (node.Now, null);
     private BackupStatus? _news;
     private LogIndex _archived;
@@ -51,8 +51,7 @@ internal sealed class ArchiveRequests(
         var position = new CommitPosition(node.Id, state.Cluster, state.Term, Last: null)
         {
             IsArchived = _entries is not null,
-            AwaitsFormat =
-                node.Settings.Attached.Archiving?.AwaitsFormat.GetValueOrDefault(node.Settings.Group)?.Invoke() == true,
+            AwaitsFormat = _entries is not null && machine.Capabilities.AwaitsFormat?.Invoke() == true,
             HasEntries = state.Log.LastIndex > LogIndex.Zero,
             AwaitsReadmission = state.Members.AwaitsReadmission,
             HasDiverged = machine.HasDiverged,

@@ -7,7 +7,7 @@ namespace Raft.Actors.Snapshots;
 /// The newest committed entries that the archive lacks, as far as the process has memory for them. Each replica keeps them,
 /// because a snapshot may drop them from its log just before it is elected.
 /// </summary>
-internal sealed class UnarchivedEntries(NodeArchiving process)
+internal sealed class UnarchivedEntries(UnarchivedBudget budget)
 {
     /// <summary>What an entry takes in memory beyond its encoded size.</summary>
     private const int Overhead = 128;
@@ -19,8 +19,8 @@ internal sealed class UnarchivedEntries(NodeArchiving process)
         var bytes = 0L;
         for (var i = 0; i < entries.Count; i++) bytes += entries[i].EncodedBytes + Overhead;
         _runs.Enqueue((previous, entries, bytes));
-        process.Add(bytes);
-        while (process.IsFull && _runs.Count > 0) RemoveFirst();
+        budget.Add(bytes);
+        while (budget.IsExceeded && _runs.Count > 0) RemoveFirst();
     }
 
     public void RemoveTo(LogIndex last)
@@ -47,5 +47,5 @@ internal sealed class UnarchivedEntries(NodeArchiving process)
         return previous is null ? null : new CommittedEntries(previous, found);
     }
 
-    private void RemoveFirst() => process.Add(-_runs.Dequeue().Bytes);
+    private void RemoveFirst() => budget.Add(-_runs.Dequeue().Bytes);
 }

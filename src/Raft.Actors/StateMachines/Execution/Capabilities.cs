@@ -63,6 +63,9 @@ internal sealed record Capabilities
     /// <summary>The newest entry after which the replicas compare their states at once, whatever the settings say.</summary>
     public Func<LogIndex>? ComparesAt { get; init; }
 
+    /// <summary>Tells <see cref="CommitPosition.AwaitsFormat"/>. It runs on the node's thread.</summary>
+    public Func<bool>? AwaitsFormat { get; init; }
+
     public SkipPolicy? Skipping { get; init; }
 
     /// <summary>Its commands are typed.</summary>

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Archives.Writing;
-using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Runtime;
@@ -76,7 +75,7 @@ internal sealed class ArchiveWorkload(ActorProgram program) : ActorWorkload(prog
         // A deposed leader overlaps with the next one only briefly, and a small budget leads to gaps.
         (_archiversPerProcess, var budget) = (random.Chance(0.4) ? 2 : 1, random.Chance(0.4) ? 4 << 10 : 1 << 20);
         foreach (var host in world.Hosts)
-            host.NewArchiving = () => new NodeArchiving(_objects.Address, budget) { FirstGroup = group.Settings.Group };
+            host.NewArchiving = () => new(_objects.Address) { FirstGroup = group.Settings.Group, Budget = new(budget) };
     }
 
     /// <summary>Payers await only those with higher numbers, so no two wait for each other.</summary>

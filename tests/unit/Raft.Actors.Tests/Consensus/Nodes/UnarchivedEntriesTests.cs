@@ -15,7 +15,7 @@ public sealed class UnarchivedEntriesTests
     [InlineData(7, "8")]
     public void The_archive_gets_the_entries_that_follow_its_last_one_and_none_beyond_a_gap(long after, string expected)
     {
-        var kept = new UnarchivedEntries(new NodeArchiving("the store"));
+        var kept = new UnarchivedEntries(new UnarchivedBudget());
         kept.Add(Entry(2).Point, [Entry(3), Entry(4)]);
         kept.Add(Entry(6).Point, [Entry(7), Entry(8)]);
 
