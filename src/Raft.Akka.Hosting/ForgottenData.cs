@@ -5,7 +5,10 @@ using Raft.Hosting.Settings;
 
 namespace Raft.Hosting;
 
-/// <summary>Refuses settings with which a node would overlook its data and begin empty.</summary>
+/// <summary>
+/// Stops the start of a node that has no journal where its settings point, if a journal nearby may be its own. After a wrong
+/// <c>Raft:Data</c>, <c>Raft:NodeId</c> or <c>Raft:Postgres</c>, it would otherwise begin empty beside its data.
+/// </summary>
 internal static class ForgottenData
 {
     private const string ToBeginEmpty = "or to begin empty, choose another Raft:Data.";

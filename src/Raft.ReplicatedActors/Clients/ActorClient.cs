@@ -307,7 +307,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             throw code.Refuse("calls an actor through an injected IActorClient, outside a step: use its own Get or Actors");
         var kind = catalog.KindOf(Callee<TActor>.Type);
         var call = catalog.CallOf(kind, name, message, key);
-        if (consistency is null) KeyGuard.RequireNoDroppedKey();
+        if (consistency is null) IdempotencyGuard.RequireNoDroppedKey();
         var handler = Handler;
         handler?.OnCallThrough(this, isMessage: false);
         var calls = (IActorCalls?)handler?.Calls ?? this;

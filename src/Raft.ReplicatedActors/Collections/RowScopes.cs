@@ -1,8 +1,9 @@
 namespace Raft.ReplicatedActors.Collections;
 
 /// <summary>
-/// Gives a stored collection the rows of the handler that is running. The collection asks at each use, because its state object
-/// can outlive the handler that has read it.
+/// Tells a stored collection where its elements are. They are rows of the state store, which each run of a handler reads and
+/// writes through an <see cref="IRowScope"/> of its own. A state object can outlive that run, so a collection keeps no scope, and
+/// asks for <see cref="Current"/> at each use. The library enters a scope on its thread to read or write a state.
 /// </summary>
 internal static class RowScopes
 {

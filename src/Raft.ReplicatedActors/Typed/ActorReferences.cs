@@ -58,8 +58,8 @@ public static class ActorReferences
     /// <param name="actor">A reference, or <c>this</c> in an actor or a stateless worker.</param>
     /// <exception cref="ArgumentException">It is neither, but for example a fake.</exception>
     public static string GetName(this IActor actor) =>
-        KeyGuard.Behind(actor) is ReplicatedActor own ? own.Context.Name
-        : KeyGuard.Behind(actor) is StatelessWorker worker ? worker.Name
+        IdempotencyGuard.Behind(actor) is ReplicatedActor own ? own.Context.Name
+        : IdempotencyGuard.Behind(actor) is StatelessWorker worker ? worker.Name
         : ProxyOf(actor).Name;
 
     /// <summary>Returns an actor's key.</summary>
@@ -85,7 +85,7 @@ public static class ActorReferences
     public static TActor WithIdempotencyKey<TActor>(this TActor actor, IdempotencyKey? key)
         where TActor : IActor => actor is ActorProxy proxy ? (TActor)(object)proxy.With(proxy.Options with { Key = key })
         : key is null ? actor
-        : KeyGuard.Around(actor);
+        : IdempotencyGuard.Around(actor);
 
     /// <summary>Returns a reference whose read-only methods have another consistency than linearizable.</summary>
     /// <typeparam name="TActor">The interface of the actor.</typeparam>

@@ -6,9 +6,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>
-/// Decides whether a replica may start an election. While this process was down, an operator may have recovered its groups
-/// without it, and its old replicas must not elect a second leader. So none campaigns until the process has asked the others
-/// about recoveries, and a replaced one never does. They still follow and vote (docs/design/group-recovery.md). Thread-safe.
+/// Keeps the replicas of a starting process from beginning an election until it has asked the other processes about recoveries.
+/// A recovery continues a group as a new cluster. If that happened while this process was down, its replica still belongs to the
+/// former cluster, which must not elect a second leader. So a replica whose group has a newer cluster never campaigns. The gate
+/// does not keep a replica from following or voting (docs/design/group-recovery.md). Thread-safe.
 /// </summary>
 internal sealed class CampaignGate
 {

@@ -27,7 +27,7 @@ internal sealed class StatelessWorkers(WorkerKinds kinds, WorkerHost host) : IDi
     {
         if (SynchronizationContext.Current is IReplayedCode code) throw code.Refuse(OutsideStep(kind));
         if (key is not null) throw WorkerKind.NotAnActor(kind.Name);
-        KeyGuard.RequireNoDroppedKey();
+        IdempotencyGuard.RequireNoDroppedKey();
         var method = kind.MethodOf<TResult>(message);
         var call = new WorkerCall<TResult>(_pools[kind], name, method, method.CopyMessage(host.Codec, message, host.Actors()))
         {

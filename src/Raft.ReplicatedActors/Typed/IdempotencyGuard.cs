@@ -4,12 +4,12 @@ using System.Reflection;
 namespace Raft.ReplicatedActors.Typed;
 
 /// <summary>
-/// Stands before an object that was given an idempotency key and is not a reference. A test's fake needs no key. A decorator
-/// would drop it, and shows itself by sending a command.
+/// Wraps an object that was given an idempotency key although it is not a reference. If it is a test's fake, the key is ignored.
+/// If it sends a command, it is a decorator that would lose the key, so that command is refused.
 /// </summary>
 [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it at run time.")]
 [SuppressMessage("Performance", "CA1812", Justification = "DispatchProxy creates it.")]
-internal class KeyGuard : DispatchProxy
+internal class IdempotencyGuard : DispatchProxy
 {
     /// <summary>The object within whose method the calling code runs.</summary>
     private static readonly AsyncLocal<object?> Called = new();
@@ -20,8 +20,8 @@ internal class KeyGuard : DispatchProxy
     public static TActor Around<TActor>(TActor actor)
     {
         if (actor is null || !typeof(TActor).IsInterface || RunningHandler.Current is not null) throw Refusal(actor);
-        var guard = Create<TActor, KeyGuard>();
-        ((KeyGuard)(object)guard!)._guarded = Behind(actor)!;
+        var guard = Create<TActor, IdempotencyGuard>();
+        ((IdempotencyGuard)(object)guard!)._guarded = Behind(actor)!;
         return guard;
     }
 
@@ -33,7 +33,7 @@ internal class KeyGuard : DispatchProxy
     }
 
     /// <summary>Returns the object behind a guard, or else the object itself.</summary>
-    public static object? Behind(object? actor) => actor is KeyGuard guard ? guard._guarded : actor;
+    public static object? Behind(object? actor) => actor is IdempotencyGuard guard ? guard._guarded : actor;
 
     public override bool Equals(object? obj) => _guarded.Equals(Behind(obj));
 
