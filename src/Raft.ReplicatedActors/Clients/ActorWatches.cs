@@ -113,11 +113,7 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
             {
                 return await ask(cursor.NextQuery(Wait), cancellationToken).ConfigureAwait(false);
             }
-            catch (ObjectDisposedException e) when (e.ObjectName == typeof(RaftClient).FullName)
-            {
-                throw StoppedWatch.Of(e);
-            }
-            catch (RaftClientException e) when (e.IsClientStopped)
+            catch (Exception e) when (IsOfStoppedClient(e))
             {
                 throw StoppedWatch.Of(e);
             }
@@ -128,6 +124,10 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
             }
         }
     }
+
+    /// <summary>A client fails the requests that it has when it stops, and refuses later ones.</summary>
+    private static bool IsOfStoppedClient(Exception e) => e is RaftClientException { IsClientStopped: true }
+        || (e as ObjectDisposedException)?.ObjectName == typeof(RaftClient).FullName;
 
     private OverloadedException TooMany() => new(
         $"This process has {max} subscriptions, its limit. End some, or raise raft.client.max-pending-requests.");

@@ -163,7 +163,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
         if (_reply.TrySetException(exception)) OnEnded?.Invoke();
     }
 
-    public void OnClientStopped(bool isForGood = true) => GiveUp("The client was stopped", isForGood);
+    public void OnClientStopped() => GiveUp("The client was stopped", isClientStopped: true);
 
     /// <summary>
     /// Fails the request. The outcome of a command that a node may have accepted is unknown, and one with a key may have been

@@ -76,19 +76,20 @@ internal sealed partial class RaftClientActor(
         Limits?.Add(this, () => [new(LimitNames.ClientRequests, UnderWay, _settings.MaxPendingRequests)]);
 
     /// <inheritdoc/>
-    protected override void PreRestart(Exception reason, object message) => GiveUpPending(isStopped: false);
+    protected override void PreRestart(Exception reason, object message) =>
+        GiveUpPending(request => request.GiveUp("The client was restarted"));
 
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        GiveUpPending(isStopped: true);
+        GiveUpPending(request => request.OnClientStopped());
         OnStopped?.Invoke();
     }
 
-    private void GiveUpPending(bool isStopped)
+    private void GiveUpPending(Action<ClientRequest> giveUp)
     {
         Limits?.Remove(this);
-        foreach (var request in _pending.Values.Where(r => r != _opening)) request.OnClientStopped(isForGood: isStopped);
+        foreach (var request in _pending.Values.Where(r => r != _opening)) giveUp(request);
     }
 
     private void OnRequest(ClientRequest request)
