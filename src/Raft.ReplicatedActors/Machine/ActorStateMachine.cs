@@ -147,10 +147,13 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         var other => other?.Move?.Prepare is { IsTarget: true },
     };
 
-    /// <summary>Commands wait for the calls of their handlers, the steps of a move, and reports about attempts.</summary>
+    /// <summary>
+    /// Commands wait for the calls of their handlers, the messages that those must follow, the steps of a move, and reports about
+    /// attempts. A message does not say whether a call follows it, so each counts.
+    /// </summary>
     public bool IsAwaited(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)
-        is { Call.Chain.Count: > 0 } or { Move.Part: not null } or { Move.Finish: not null } or { HasEnded: true }
-        or { Survived: not null };
+        is { Call.Chain.Count: > 0 } or { Call.Source.Length: > 0 } or { Move.Part: not null } or { Move.Finish: not null }
+        or { HasEnded: true } or { Survived: not null };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)

@@ -26,6 +26,14 @@ internal sealed class PendingBytes(HeapBudget heap)
         return true;
     }
 
+    /// <summary>Adds a command that others wait for. They may have filled the limit, so only the heap's budget applies.</summary>
+    public bool TryAddAwaited(int bytes)
+    {
+        if (!heap.HasRoom(HeapHolder.Commands, Copies * bytes, isAwaited: true)) return false;
+        Add(bytes);
+        return true;
+    }
+
     /// <summary>Adds bytes that can't be refused.</summary>
     public void Add(long bytes)
     {

@@ -24,6 +24,7 @@ internal sealed class ProposalQueue
     private int _unapplied;
     private int _undecided;
     private long _unappliedBytes;
+    private long _undecidedBytes;
     private long _inheritedBytes;
 
     /// <param name="leader">The leader.</param>
@@ -80,10 +81,9 @@ internal sealed class ProposalQueue
     {
         // A group has room for one command in any case; otherwise a few stalled groups would stop all others of the process.
         var maxOfProcess = _unapplied == 0 ? long.MaxValue : _settings.MaxPendingBytesOfProcess;
-        if (!HasPlaceFor(proposal)
-            || _inheritedBytes + _unappliedBytes + proposal.Command.Length > _settings.MaxPendingBytes
-            || !_ofProcess.TryAdd(proposal.Command.Length, maxOfProcess))
-            return false;
+        var isWithinLimits = HasRoomBeside(_unapplied, _unappliedBytes, proposal)
+            && _ofProcess.TryAdd(proposal.Command.Length, maxOfProcess);
+        if (!isWithinLimits && !TryAddAwaited(proposal)) return false;
 
         _unapplied++;
         _unappliedBytes += proposal.Command.Length;
@@ -95,23 +95,29 @@ internal sealed class ProposalQueue
         }
 
         _undecided++;
+        _undecidedBytes += proposal.Command.Length;
         Decide(pending);
         return true;
     }
 
+    private bool HasRoomBeside(int proposals, long bytes, Proposal proposal) =>
+        proposals < _settings.MaxPendingProposals
+        && _inheritedBytes + bytes + proposal.Command.Length <= _settings.MaxPendingBytes;
+
     /// <summary>
-    /// Undecided commands keep no place from a command that they await, or from the session that it needs. Otherwise a full
-    /// queue would stand still until their time is up.
+    /// Undecided commands keep no room from what they may await: a command, the session that it needs, or the removal of a
+    /// delivered message. Otherwise a full queue would stand still until their time is up.
     /// </summary>
-    private bool HasPlaceFor(Proposal proposal) =>
-        _unapplied < _settings.MaxPendingProposals
-        || (_unapplied - _undecided < _settings.MaxPendingProposals
-            && (proposal.Kind == EntryKind.OpenSession || IsAwaited(proposal.Command)));
+    private bool TryAddAwaited(Proposal proposal) =>
+        Decide is not null
+        && HasRoomBeside(_unapplied - _undecided, _unappliedBytes - _undecidedBytes, proposal)
+        && (proposal.Kind != EntryKind.Command || IsAwaited(proposal.Command))
+        && _ofProcess.TryAddAwaited(proposal.Command.Length);
 
     /// <summary>Adds a decision in its command's place, whatever the limits: later decisions may build on it.</summary>
     public void EnqueueDecided(PendingProposal command, ReadOnlyMemory<byte> decision, CommandOrigin? origin)
     {
-        _undecided--;
+        OnDecided(command);
         Count(proposals: 0, decision.Length - command.Proposal.Command.Length);
         _pending.Enqueue(command with { Proposal = command.Proposal with { Command = decision, Origin = origin } });
     }
@@ -126,7 +132,7 @@ internal sealed class ProposalQueue
     /// <summary>A command was answered without an entry, which makes room.</summary>
     public void Release(PendingProposal command)
     {
-        _undecided--;
+        OnDecided(command);
         Count(proposals: -1, -command.Proposal.Command.Length);
     }
 
@@ -232,6 +238,12 @@ internal sealed class ProposalQueue
         replies.Send();
         _ofProcess.Remove(_unappliedBytes);
         _leader.Telemetry.Ends(_pending.Select(pending => pending.Accepted));
+    }
+
+    private void OnDecided(PendingProposal command)
+    {
+        _undecided--;
+        _undecidedBytes -= command.Proposal.Command.Length;
     }
 
     private void Count(int proposals, int bytes)

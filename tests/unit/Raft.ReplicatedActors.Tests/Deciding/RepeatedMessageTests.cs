@@ -84,6 +84,13 @@ public sealed class RepeatedMessageTests : WorkerTests
         Assert.Equal(2, CountOf("bob"));
     }
 
+    [Fact]
+    public void A_message_passes_a_queue_that_is_full_of_commands_whose_calls_must_follow_it()
+    {
+        Assert.True(Bank.Machine.IsAwaited(CommandOf(AddOne(), Original, due: 10)));
+        Assert.False(Bank.Machine.IsAwaited(CommandOf(AddOne(), source: "", due: 0)));
+    }
+
     private static Call AddOne() => new()
     {
         Kind = nameof(Worker),

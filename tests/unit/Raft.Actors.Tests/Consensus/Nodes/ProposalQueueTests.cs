@@ -73,14 +73,51 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Awaited_commands_are_refused_at_the_limit_of_the_bytes()
+    public void Undecided_commands_leave_room_for_the_removal_of_delivered_effects()
     {
         var leader = Leader();
-        (leader.Decide, leader.IsAwaited) = (_ => { }, _ => true);
+        leader.Decide = _ => { };
+        Assert.All([1L, 2, 3], id => Assert.True(leader.TryEnqueue(Proposal(id), _ann)));
 
-        Assert.All([1L, 2, 3, 4, 5], id => Assert.True(leader.TryEnqueue(Proposal(id, bytes: 50), _ann)));
+        Assert.True(leader.TryEnqueue(Proposal(4) with { Kind = EntryKind.EffectsDelivered }, _bob));
+    }
 
-        Assert.False(leader.TryEnqueue(Proposal(6, bytes: 1), _ann));
+    [Fact]
+    public void The_bytes_of_undecided_commands_keep_no_room_from_what_they_await()
+    {
+        var (leader, undecided) = (Leader(), new List<PendingProposal>());
+        (leader.Decide, leader.IsAwaited) = (undecided.Add, command => command.Length == 99);
+        Assert.All([1L, 2], id => Assert.True(leader.TryEnqueue(Proposal(id, bytes: 100), _ann)));
+
+        Assert.False(leader.TryEnqueue(Proposal(3, bytes: 100), _ann));
+        Assert.True(leader.TryEnqueue(Proposal(4, bytes: 99), _bob));
+
+        leader.EnqueueDecided(undecided[0], new byte[200], origin: null);
+        Assert.False(leader.TryEnqueue(Proposal(5, bytes: 99), _bob));
+    }
+
+    [Fact]
+    public void Commands_that_fill_the_limit_of_a_process_keep_no_room_from_what_they_await_in_another_group()
+    {
+        var settings = TestSettings.With("""
+            raft { max-command-bytes = 100, max-pending-bytes = 200, max-pending-bytes-of-process = 200, max-append-bytes = 5KiB }
+            """);
+        var (one, other) = (Leader(10, settings), Leader(10, settings));
+        (other.Decide, other.IsAwaited) = (_ => { }, command => command.Length == 99);
+        Assert.All([one, other], leader => Assert.True(leader.TryEnqueue(Proposal(1, bytes: 100), _ann)));
+
+        Assert.False(other.TryEnqueue(Proposal(2, bytes: 100), _ann));
+        Assert.True(other.TryEnqueue(Proposal(3, bytes: 99), _bob));
+    }
+
+    [Fact]
+    public void Awaited_commands_get_half_as_much_memory_again_as_others()
+    {
+        var pending = new PendingBytes(new HeapBudget(heapBytes: 3 * 800));
+
+        Assert.Equal([true, true, false], Enumerable.Range(0, 3).Select(_ => pending.TryAdd(100, max: 10_000)));
+
+        Assert.Equal([true, false], Enumerable.Range(0, 2).Select(_ => pending.TryAddAwaited(100)));
     }
 
     [Fact]
