@@ -58,7 +58,7 @@ public sealed class ServiceTests : IAsyncLifetime
         _host.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task More_messages_than_can_be_under_way_arrive_in_order_although_one_of_them_fails()
     {
         var actors = _host.Services.GetRequiredService<IActorClient>();

@@ -27,7 +27,7 @@ public sealed class BruteForceTests
         Assert.InRange(accepted, 4_000, 16_000);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void The_checker_agrees_with_the_trial_of_all_orders_on_keys()
     {
         var random = new Random(2);
@@ -46,7 +46,7 @@ public sealed class BruteForceTests
         Assert.InRange(accepted, 2_000, 18_000);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void The_checker_agrees_with_the_trial_of_all_orders_on_true_histories_with_one_changed_answer()
     {
         var checker = new KeyValueChecker();

@@ -40,7 +40,7 @@ public sealed class DeterminismTests
         Assert.Equal(Describe(here), Describe(there!));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_report_does_not_depend_on_how_many_threads_made_it()
     {
         var simulator = new Simulator(Options);

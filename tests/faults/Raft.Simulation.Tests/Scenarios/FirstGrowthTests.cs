@@ -37,7 +37,7 @@ public sealed class FirstGrowthTests
         ExpectGrown(cluster);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [MemberData(nameof(Seeds))]
     public void It_grows_with_its_data_through_crashes_and_partitions_at_any_step(int seed)
     {

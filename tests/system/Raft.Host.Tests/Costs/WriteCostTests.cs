@@ -19,7 +19,7 @@ public sealed class WriteCostTests(ITestOutputHelper output)
     private const int Clients = 64;
     private static readonly byte[] Value = new byte[256];
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_lone_write_costs_a_frame_each_way_for_each_follower_and_a_sync_on_each_node() =>
         Within(new Cost(Bytes: 57_500, MailboxRuns: 34, Frames: 5, Syncs: 3.8, Rows: 3.8), await WriteAsync(1, clients: 1));
 

@@ -140,7 +140,7 @@ public sealed class EventStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNode
         await events.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Too_many_readers_are_told_so_and_let_in_when_another_has_gone()
     {
         await using var node = await TestNode.StartAsync();

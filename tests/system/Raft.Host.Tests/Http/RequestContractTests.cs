@@ -29,7 +29,7 @@ public sealed partial class RequestContractTests(SharedNode shared, PrinterServi
         await AllRefuseAsync(guarded.Node.Http, ChangesOf(guarded.Node.Routes));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Every_changing_route_of_a_service_refuses_unknown_options_but_not_the_selected_group()
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = service.Url };

@@ -79,7 +79,7 @@ public sealed class StreamRefusalTests(SharedNode shared) : IClassFixture<Shared
         Assert.Throws<ArgumentOutOfRangeException>(() => new RaftEndpointOptions { MaxWatches = 0 });
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_client_that_has_stopped_reading_does_not_hold_up_the_stop_of_a_service()
     {
         WebApplication app = null!;

@@ -110,7 +110,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         Assert.Equal(1, await CountAsync());
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_restore_in_code_refuses_damage_continues_after_a_cut_and_never_overwrites()
     {
         await _shop.StartAsync("n1");
@@ -161,7 +161,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         Assert.Matches(@"n7 has these groups:\s+tills-0: cluster \w+, voters n7;", shown);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_backup_of_one_group_without_its_name_is_refused_with_the_option_that_it_needs()
     {
         var (file, folder) = (_shop.PathOf("one.backup"), _shop.PathOf("restored"));
@@ -176,7 +176,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         Assert.False(Directory.Exists(folder));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task After_the_restore_of_one_group_only_the_groups_that_are_listed_begin_empty()
     {
         var file = _shop.PathOf("one.backup");

@@ -95,7 +95,7 @@ public sealed class ExportedSeriesTests : IAsyncLifetime, IDisposable
         Assert.Empty(SeriesOf(after, "ends"));
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(202)]
     [InlineData(2000)]
     public async Task No_series_is_cut_off_and_the_trouble_of_the_last_group_shows(int groups)

@@ -159,7 +159,7 @@ public sealed class BroadcastHubTests
         await Assert.ThrowsAsync<RaftUnavailableException>(() => placed);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void Under_random_faults_no_message_comes_twice_or_out_of_order_and_afterwards_all_arrive()
     {
         for (var seed = 1; seed <= 40; seed++)

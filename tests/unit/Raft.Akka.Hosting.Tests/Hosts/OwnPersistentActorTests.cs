@@ -83,7 +83,7 @@ public sealed class OwnPersistentActorTests : IDisposable
         Assert.Equal(("8", "2"), (await RunAsync(service, new("ann")), await RunAsync(service, new("queue"))));
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("compact")]
     [InlineData("save")]
     public async Task One_that_has_only_its_snapshots_in_Raft_keeps_them(string command)

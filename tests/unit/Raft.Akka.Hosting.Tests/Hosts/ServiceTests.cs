@@ -183,7 +183,7 @@ public sealed class ServiceTests : IDisposable
         Assert.False(File.Exists(_root.File("data/n1/journal.db")));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_node_that_has_moved_to_PostgreSQL_does_not_return_to_its_older_SQLite_journal()
     {
         await (await Service.StartAsync(_root, Counters)).DisposeAsync();

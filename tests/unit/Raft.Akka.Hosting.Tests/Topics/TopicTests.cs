@@ -51,7 +51,7 @@ public sealed class TopicTests
         Assert.Equal([1, 3, 4], await gold.WatchAsync<Quoted>(start).Take(3).Select(one => one.Event.Price).ToListAsync());
     });
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void All_subscribers_get_each_event_once_and_in_one_order_through_failovers() =>
         Host().WithFailovers(new SeedRange(1, 2)).Test(async test =>
         {

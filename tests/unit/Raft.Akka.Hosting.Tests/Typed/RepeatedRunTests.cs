@@ -19,7 +19,7 @@ public sealed class RepeatedRunTests
         Task<List<string>> List();
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_method_that_runs_again_on_a_new_leader_gets_the_same_ids_and_numbers() => Simulate
         .Actors(actors => actors.Add<Player>().Add<Lobby>().Groups = 2).WithFailovers(new SeedRange(1, 6)).Test(async test =>
         {

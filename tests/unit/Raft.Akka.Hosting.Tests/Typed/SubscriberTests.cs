@@ -128,7 +128,7 @@ public sealed class SubscriberTests
             Assert.Equal(["Author ann: new"], await bob.Feed());
         });
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_subscriber_can_follow_more_short_lived_publishers_than_its_limit() => Host().Test(async test =>
     {
         var bob = test.Actors.Get<IReader>("bob");

@@ -249,7 +249,7 @@ public sealed class RunTests
         });
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_slow_provider_gets_a_limited_number_of_steps_and_holds_up_no_others()
     {
         var play = new Play(async (w, count) => count == 0

@@ -18,7 +18,7 @@ public sealed class ClusterTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_handler_whose_leader_stops_runs_again_elsewhere_and_its_calls_and_its_large_state_are_there_once()
     {
         var (progress, members) = (new Progress(), MembersOf(3));

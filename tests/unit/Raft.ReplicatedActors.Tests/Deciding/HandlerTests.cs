@@ -103,7 +103,7 @@ public sealed class HandlerTests : WorkerTests
         Assert.True(job.IsTimedOut);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void The_queue_of_an_actor_has_a_limit()
     {
         _ = WorkAsync("ann", WaitAsync);

@@ -33,7 +33,7 @@ public sealed class RerunTests : WorkerTests
         Assert.Equal("done", TextOf("ann"));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void A_message_that_is_retried_for_hours_pays_each_of_a_thousand_people_once()
     {
         Send(async (state, context) =>

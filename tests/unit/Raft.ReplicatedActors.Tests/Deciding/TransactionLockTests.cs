@@ -206,7 +206,7 @@ public sealed class TransactionLockTests : WorkerTests
         Assert.Equal((0, 0), (CountOf("k/b"), CountOf("k/c")));
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

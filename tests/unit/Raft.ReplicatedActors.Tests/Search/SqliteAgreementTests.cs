@@ -17,7 +17,7 @@ public sealed class SqliteAgreementTests : IDisposable
     private Things<Row> _things = new(groups: 3);
     private Random _random = null!;
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

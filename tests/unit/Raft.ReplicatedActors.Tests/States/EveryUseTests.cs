@@ -13,7 +13,7 @@ public sealed class EveryUseTests
 
     public enum Use { State, Argument, Result, Message, Event, Effect }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Ordinary_types_arrive_and_others_arrive_or_are_refused(bool isHostile)

@@ -53,7 +53,7 @@ public sealed class RoundTripTests
     [InlineData("sparse")]
     public void Ordinary_values_are_kept(string options) => Check(Storages[options], Ordinary, isHostile: false);
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("default")]
     [InlineData("sparse")]
     public void Any_value_is_kept_or_refused(string options) =>

@@ -14,7 +14,7 @@ public sealed class DatedReminderTests : IDisposable
 
     public void Dispose() => _bank.Dispose();
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_reminder_beyond_the_limit_fails_its_command_also_on_uncommitted_state()
     {
         await _bank.TellAsync(new RingEvery("0", Ten));

@@ -136,7 +136,7 @@ public sealed class LeftRecoveryTests : IDisposable
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("")]
     [InlineData("decided 2020-01-01T00:00:00Z\n")]
     public async Task An_old_file_is_not_carried_out_and_hides_no_later_option(string date)

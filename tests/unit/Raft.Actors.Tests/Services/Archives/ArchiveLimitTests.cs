@@ -66,7 +66,7 @@ public sealed class ArchiveLimitTests
         }
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Three_idle_nodes_make_few_listings_and_uploads_and_a_point_each_hour()
     {
         var leader = new FakeService(_storage, "a").Start();

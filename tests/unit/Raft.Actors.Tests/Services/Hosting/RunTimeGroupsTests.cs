@@ -147,7 +147,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         await CreateAsync(1, "orders");
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_only_first_member_of_a_group_that_has_grown_does_not_form_it_again_when_it_loses_its_disk()
     {
         (_service.Members, _service.Join) = (1, true);

@@ -87,7 +87,7 @@ public sealed class CallGuardTests : IDisposable
         Assert.StartsWith("WarningLevel: n1 can't take the stack of its state machine: It has no port.", test.Lines[1]);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_runtime_shows_where_a_command_waits_or_spins(bool spins)
