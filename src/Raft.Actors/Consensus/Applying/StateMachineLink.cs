@@ -46,6 +46,9 @@ internal sealed class StateMachineLink(
     /// <inheritdoc cref="CommitPosition.ApplyBuild"/>
     public ulong ApplyBuild => Capabilities.ApplyBuild;
 
+    /// <inheritdoc cref="CommitPosition.AwaitsFormat"/>
+    public bool AwaitsFormat => Capabilities.AwaitsFormat?.Invoke() == true;
+
     /// <inheritdoc cref="LogPage.HasJsonCommands"/>
     public bool HasJsonCommands => Capabilities.Commands?.AreJson == true;
 

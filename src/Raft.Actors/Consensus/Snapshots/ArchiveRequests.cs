@@ -51,7 +51,8 @@ internal sealed class ArchiveRequests(
         var position = new CommitPosition(node.Id, state.Cluster, state.Term, Last: null)
         {
             IsArchived = _entries is not null,
-            AwaitsFormat = _entries is not null && machine.Capabilities.AwaitsFormat?.Invoke() == true,
+            HasBackupKey = node.Settings.Attached.Archiving?.HasKey == true,
+            AwaitsFormat = _entries is not null && machine.AwaitsFormat,
             HasEntries = state.Log.LastIndex > LogIndex.Zero,
             AwaitsReadmission = state.Members.AwaitsReadmission,
             HasDiverged = machine.HasDiverged,

@@ -14,6 +14,9 @@ internal sealed class NodeArchiving(string address) : Setup
 {
     public string Address => address;
 
+    /// <summary>Whether the process has a key to encrypt them.</summary>
+    public bool HasKey { get; init; }
+
     /// <summary>The group whose leader archives, and whose nodes report on it.</summary>
     public GroupId FirstGroup { get; set; }
 

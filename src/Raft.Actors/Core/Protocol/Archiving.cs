@@ -45,6 +45,9 @@ internal sealed record CommitPosition(NodeId NodeId, ClusterId Cluster, Term Ter
     /// <summary>Whether its process is set up for backups.</summary>
     public bool IsArchived { get; init; }
 
+    /// <summary>Whether its process has a key for them.</summary>
+    public bool HasBackupKey { get; init; }
+
     /// <summary>
     /// Whether the group may have half-done work that its format can't record, so that no restore could finish it.
     /// </summary>

@@ -66,6 +66,7 @@ internal static partial class RaftCodec
         Term = m.Term.Value,
         Last = m.Last is { } last ? ToProto(last) : null,
         IsArchived = m.IsArchived,
+        HasBackupKey = m.HasBackupKey,
         AwaitsFormat = m.AwaitsFormat,
         HasEntries = m.HasEntries,
         AwaitsReadmission = m.AwaitsReadmission,
@@ -82,6 +83,7 @@ internal static partial class RaftCodec
         new(new NodeId(p.NodeId), new ClusterId(p.Cluster), new Term(p.Term), p.Last is null ? null : FromProto(p.Last))
         {
             IsArchived = p.IsArchived,
+            HasBackupKey = p.HasBackupKey,
             AwaitsFormat = p.AwaitsFormat,
             HasEntries = p.HasEntries,
             AwaitsReadmission = p.AwaitsReadmission,

@@ -127,7 +127,8 @@ public static class RaftHostingExtensions
         configure(options);
         if (options.IsOff()) return builder.AddSetup(new BackupsOff());
         var setup = new BackupSetup(options);
-        return builder.AddSetup(setup).AddSetup(new NodeArchiving(setup.Bucket.Address));
+        var archiving = new NodeArchiving(setup.Bucket.Address) { HasKey = setup.Bucket.KeyId.Length > 0 };
+        return builder.AddSetup(setup).AddSetup(archiving);
     }
 
     /// <summary>Like the others, but the state machine gets services of the application.</summary>

@@ -62,6 +62,8 @@ internal sealed class ArchiveWatch(IArchivedService service, Bucket bucket, Raft
                 + "Give all nodes the same address, mount and server.";
         }
 
+        if (history.Mark.KeyId.Length == 0 && bucket.KeyId.Length > 0)
+            return $"The leader writes unencrypted backups, although {service.Self} has a key. Give that key to all nodes.";
         if (history.WhyUnreadable is not null)
             return Unfit($"Its backup key is not that of the leader's history {name.Number}. Give all nodes the same one.");
         if (options.NamedKeep is { } own && (own - keep).Duration().TotalSeconds >= 1)

@@ -138,7 +138,8 @@ internal sealed class Archiver(IArchivedService service, Bucket bucket, RaftBack
                 // A store may throw anything, and backups must not end with it.
                 var why = e.Message[..Math.Min(e.Message.Length, MaxProblemLength)];
                 var lasted = service.Now - (failedAt ??= began);
-                var isAlarm = lasted >= AlarmAfter || e is not (RaftGroupException or RaftClientException);
+                var isAlarm = lasted >= AlarmAfter
+                    || e is not (RaftGroupException or RaftClientException or ObjectDisposedException);
                 if (isAlarm) report(why);
                 if (isAlarm && !isLogged)
                     service.Log.Warning("The backups to {Address} are behind: {Reason}", bucket.Address, why);

@@ -39,7 +39,7 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
             if (history == own && history.WhyUnreadable is not null && history.Mark.KeyId.Length > 0 && bucket.KeyId.Length > 0)
                 throw new IOException(
                     $"History {history.Number} at {bucket.Address} has another key than this node. Give it that key; or to "
-                    + "change the key, name the former one as the old key.");
+                    + $"change the key, put the former one into {(isOfNodeProgram ? "RAFT_BACKUP_OLD_KEY" : "OldKey")}.");
             if (history.Mark.KeyId != bucket.KeyId) break;
 
             // A history without a segment may be one that a copy has just claimed.
@@ -102,9 +102,7 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
     private async Task<StoredHistory?> ClaimAsync(
         List<StoredHistory> all, ServiceCut cut, HistoryMark mark, CancellationToken stop)
     {
-        if (bucket.KeyId.Length == 0 && all.Exists(one => one.Mark.KeyId.Length > 0))
-            throw new IOException(
-                $"{bucket.Address} has encrypted backups, and this node has no key. Set it, or another address.");
+        if (bucket.KeyId.Length == 0) await RequireNoKeyElsewhereAsync(all, stop).ConfigureAwait(false);
         (mark.KeyId, mark.FirstGroup) = (bucket.KeyId, cut.Groups[0].Identity());
         mark.Number = Math.Max(all.LastOrDefault()?.Number ?? 0, _tested) + 1;
         mark.Began = service.UtcNow.ToUnixTimeMilliseconds();
@@ -121,6 +119,17 @@ internal sealed class HistoryClaim(IArchivedService service, Bucket bucket, CutQ
             service.Log.Warning("{Address} has backups of another service, or has lost those of this one.", bucket.Address);
         await TestAsync(claimed, stop).ConfigureAwait(false);
         return claimed;
+    }
+
+    /// <summary>A node whose key was forgotten must not write in plain text what the others would encrypt.</summary>
+    private async Task RequireNoKeyElsewhereAsync(List<StoredHistory> all, CancellationToken stop)
+    {
+        if (all.Exists(one => one.Mark.KeyId.Length > 0))
+            throw new IOException(
+                $"{bucket.Address} has encrypted backups, and {service.Self} has no key. Set it, or another address.");
+        var answers = await service.First.PollAsync(new GetCommitPosition(), _ => false, stop).ConfigureAwait(false);
+        if (answers.Find(one => one.HasBackupKey) is { } other)
+            throw new IOException($"{other.NodeId} has a backup key, and {service.Self} has none. Give all nodes the same one.");
     }
 
     private static bool IsOf(ServiceCut cut, IEnumerable<ArchivedGroup> archived) =>

@@ -13,6 +13,7 @@ internal static partial class Samples
         var backup = status.Backup! with { Warning = "It is shared." };
         return
         [
+            earlier.OfType<CommitPosition>().First() with { RestorableAge = 3 * Second, HasBackupKey = true },
             earlier.OfType<RequestReadIndex>().First() with { Holder = 5 },
             earlier.OfType<ReadIndexGranted>().First() with { Lease = Second / 4 },
             new LeaseReceipt(Cluster, N2, Term7, Holder: 5, new LogIndex(300)) { Journal = Journal with { RecoveryNumber = 9 } },

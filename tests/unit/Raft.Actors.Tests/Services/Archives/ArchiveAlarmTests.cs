@@ -35,6 +35,16 @@ public sealed class ArchiveAlarmTests
     }
 
     [Fact]
+    public void A_follower_with_a_key_says_that_the_backups_are_not_encrypted()
+    {
+        var leader = new FakeService(_storage, "a").Start();
+
+        var follower = new FakeService(_storage, "a") { Leader = leader, Options = { Key = "new" } }.Start();
+
+        Assert.Contains("The leader writes unencrypted backups", follower.Process.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_node_with_another_key_warns_as_a_follower_and_begins_no_history_as_the_leader()
     {
         var leader = new FakeService(_storage, "a") { Options = { Key = "right" } }.Start();

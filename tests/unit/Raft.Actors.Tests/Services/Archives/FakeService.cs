@@ -66,7 +66,10 @@ internal sealed class FakeService(FakeStorage storage, string letters)
 
     public bool MayBeEmpty => false;
 
-    public IEnumerable<NodeId> Nodes => [Self];
+    /// <summary>A follower that has a backup key; null for none.</summary>
+    public NodeId? PeerWithKey { get; set; }
+
+    public IEnumerable<NodeId> Nodes => PeerWithKey is { } peer ? [Self, peer] : [Self];
 
     public TimeSpan Now => storage.Now;
 
@@ -163,6 +166,8 @@ internal sealed class FakeService(FakeStorage storage, string letters)
     public Task<T> AskAsync<T>(NodeId node, object message, TimeSpan timeout, CancellationToken stop)
         where T : class
     {
+        if (node == PeerWithKey && new CommitPosition(node, Cluster, Term, Last: null) { HasBackupKey = true } is T position)
+            return Task.FromResult(position);
         if (!IsOld || message is GetStatus) return Task.FromResult((T)Answer(message));
         UnknownMessages++;
         throw new NoAnswerException("It has closed the connection.");

@@ -191,8 +191,17 @@ public sealed class HistoryClaimTests
         new FakeService(_storage, "a") { Options = { Key = "old" } }.Start().Kill();
         var before = _storage.NamesIn("");
 
-        Assert.Contains("this node has no key", Start("ab").Status!.Problem, StringComparison.Ordinal);
+        Assert.Contains("n1 has no key", Start("ab").Status!.Problem, StringComparison.Ordinal);
         Assert.Equal(before, _storage.NamesIn(""));
+    }
+
+    [Fact]
+    public void A_node_without_a_key_begins_no_history_while_another_has_one()
+    {
+        var service = new FakeService(_storage, "a") { PeerWithKey = new("n2") }.Start();
+
+        Assert.Contains("n2 has a backup key, and n1 has none", service.Status!.Problem, StringComparison.Ordinal);
+        Assert.Empty(_storage.NamesIn(""));
     }
 
     [Fact]
