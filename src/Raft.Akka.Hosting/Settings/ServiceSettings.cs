@@ -173,7 +173,7 @@ internal sealed class ServiceSettings
     /// <param name="given">What the application's <c>AddAkka</c> has set.</param>
     /// <param name="choosePort">Returns the port of a sole node, given <see cref="PreferredPort"/>.</param>
     /// <exception cref="RaftConfigurationException">
-    /// The application has a cluster, and nothing says who its nodes are.
+    /// The application has a cluster or certificates, and nothing says who its nodes are.
     /// </exception>
     public (string? Id, string Hocon) NodeIn(Config given, Func<int, int> choosePort)
     {
@@ -186,6 +186,12 @@ internal sealed class ServiceSettings
             if (given.HasPath("akka.remote.dot-netty.tcp.port") || given.HasPath("akka.cluster.seed-nodes"))
                 throw new RaftConfigurationException(
                     "AddAkka sets up remoting, so name the nodes: set Raft:NodeId, and Raft:Members or Raft:BootstrapExpect.");
+
+            // A member that lacks its list would answer as an empty service, beside the real one.
+            if (Certificates is not null)
+                throw new RaftConfigurationException(
+                    "Raft:Certificates is set, but no members are, so this node would be a service of its own. Set Raft:Members; "
+                    + "or if it is to run alone, remove Raft:Certificates or name only this node as a member.");
             members = [$"{id ??= FirstNode}=127.0.0.1:{choosePort(PreferredPort).ToString(CultureInfo.InvariantCulture)}"];
         }
 
@@ -251,7 +257,9 @@ internal sealed class ServiceSettings
         if (IssueTo is not null) return;
         if (Members.Count > 0 && Members.All(member => member.Id.Value != NodeId))
             throw read.Wrong(
-                "NodeId", $"must name this node among the members: {string.Join(" or ", Members.Select(m => m.Id))}.");
+                "NodeId",
+                $"must name this node among the members: {string.Join(" or ", Members.Select(m => m.Id))}. A new node has its "
+                + "own name in Raft:Members too.");
         if (Postgres is not null && Discovery is not null && NodeId is null)
             throw read.Wrong("Postgres", "needs Raft:NodeId, because only replicas with SQLite find a name by themselves.");
         if (Discovery is not null) RequireCertificatesFor($"an address of {Discovery}");

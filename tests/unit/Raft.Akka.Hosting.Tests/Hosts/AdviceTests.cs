@@ -48,6 +48,17 @@ public sealed class AdviceTests : IDisposable
             StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_node_with_certificates_and_without_members_does_not_become_a_service_of_its_own()
+    {
+        Issue("service", "n2", days: 365);
+
+        var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => Service.StartAsync(
+            _root, raft => raft.AddActors(actors => actors.Add<Counter>()), $"Certificates={Certificates}", "NodeId=n2"));
+
+        Assert.Contains("would be a service of its own. Set Raft:Members", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("Raise raft.max-groups.", "Raise Raft:MaxGroups.")]
     [InlineData("(raft.client.max-pending-requests)", "(Raft:Client:MaxPendingRequests)")]
@@ -63,5 +74,7 @@ public sealed class AdviceTests : IDisposable
     }
 
     private Task<Service> StartAsync(params string[] settings) => Service.StartAsync(
-        _root, raft => raft.AddActors(actors => actors.Add<Counter>()), [$"Certificates={Certificates}", .. settings]);
+        _root,
+        raft => raft.AddActors(actors => actors.Add<Counter>()),
+        [$"Certificates={Certificates}", "NodeId=n1", $"Members=n1=127.0.0.1:{RaftProcess.FreePorts(1)}", .. settings]);
 }
