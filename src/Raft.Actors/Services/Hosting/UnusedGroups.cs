@@ -51,7 +51,8 @@ internal sealed class UnusedGroups
         _listed = [.. stored.ValuesOf(Key).SelectMany(NamesAttribute.Split)];
         if (FindLacking(stored) is not [_, ..] lacking) return;
         var hint = lacking.Contains(RaftGroups.SystemGroup)
-            ? " The group system is there for raft.placement, which can't be turned off, and for groups created at run time."
+            ? " The group system is there for groups created at run time, and for raft.placement, which can't be turned off: "
+                + "if the service has that setting, give it to this node too."
             : lacking is ["default"] ? " If raft restore has written it from the backup of one group, repeat that with --group."
             : "";
         throw new RaftConfigurationException(
@@ -124,6 +125,11 @@ internal sealed class UnusedGroups
         var replica = _plan is null && _named.Contains(RaftGroups.SystemGroup) ? null
             : journals[RaftGroups.SystemGroup].Select(one => Read(one.Name, isCatalog: true)).FirstOrDefault();
         var catalog = RecoveryCoverage.CatalogOf(replica);
+
+        // Without its split groups, the service would refuse the calls of their actors.
+        if (_plan is null && catalog.Any(entry => entry is { IsOfSet: true, IsOfProgram: false }))
+            throw new RaftConfigurationException(
+                $"{stored.Node} belongs to a service whose actors are split into further groups. Set raft.placement to true.");
         var lacking = new List<string>();
         var marked = FindMarked(stored.Node, journals, catalog, replica);
 

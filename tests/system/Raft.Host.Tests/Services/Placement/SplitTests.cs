@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
@@ -48,6 +49,22 @@ public sealed class SplitTests
         Assert.Equal(Names, await ReadAsync(after.ListAsync<Till>()));
         await IsInspectedAsync(fleet.ServicesOf(1).GetRequiredService<ActorInspector>(), groups: 4);
         await Assert.ThrowsAsync<GroupRefusedException>(() => fleet[1].DropAsync("tills-3"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_of_a_split_service_does_not_start_without_placement_whatever_it_lists_as_unused()
+    {
+        await using var fleet =
+            new Fleet { Groups = 1, Tills = tills => (tills.MaxGroups, tills.SplitAfter) = (2, TimeSpan.Zero) };
+        await fleet.StartAsync(1, 2, 3, 4);
+        await Eventually.TrueAsync(async () =>
+            await fleet.ServicesOf(1).GetRequiredService<ActorSlots>().GetStatusAsync() is { Groups.Count: 2, IsSpread: true });
+        await fleet.StopAsync(1, 2, 3, 4);
+        fleet.Options = (_, raft) => (raft.Placement, raft.UnusedGroups) = (false, "tills-1,system");
+
+        var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => fleet.StartAsync(1));
+
+        Assert.Contains("are split into further groups", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
