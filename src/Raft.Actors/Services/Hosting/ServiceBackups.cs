@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Event;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Archives;
 using Raft.Actors.Archives.Layout;
 using Raft.Actors.Archives.Reading;
@@ -264,8 +266,9 @@ internal sealed class ServiceBackups
         {
             _whyWaiting = (await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false)).IsEmpty
                 ? null
-                : $"{address} has backups. Unless another member has the data, set {RestoreSetting}, or empty the data folder "
-                    + "and run raft restore; or give a new service another address";
+                : $"{address} has backups. If other members have the data, this node needs their settings for members and "
+                    + $"placement. Otherwise set {RestoreSetting}, or empty the data folder and run raft restore; or give a new "
+                    + "service another address";
             return true;
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
@@ -303,11 +306,26 @@ internal sealed class ServiceBackups
         }
 
         log.Info("{Node} is empty, and asks through {Address} whether any other process has data.", self, address);
+        if (others.Length > 0) log.Info("{Node} restores once these members run: {Members}.", self, string.Join(", ", others));
         _ = _listening.Value;
-        if (await _calls.CallAsync(others, _stopping).ConfigureAwait(false) is not { } alive)
-            await RestoreAsync(others).ConfigureAwait(false);
+        if (await CallAsync(others).ConfigureAwait(false) is not { } alive) await RestoreAsync(others).ConfigureAwait(false);
         else if (others.Contains(new NodeId(alive))) _whyWaiting = waiting;
         else throw new IOException($"Another process, {alive}, still runs with the backups at {address}. Stop it first.");
+    }
+
+    /// <summary>The call can take minutes, and the host ends the ActorSystem only after the start that it holds up.</summary>
+    private async Task<string?> CallAsync(NodeId[] others)
+    {
+        var hostStops = ServiceRuntime.ServicesOf(_system).GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping, hostStops);
+        try
+        {
+            return await _calls.CallAsync(others, stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (hostStops.IsCancellationRequested)
+        {
+            throw new IOException("It was stopped while it waited for answers.", e);
+        }
     }
 
     private async Task RestoreAsync(NodeId[] others)

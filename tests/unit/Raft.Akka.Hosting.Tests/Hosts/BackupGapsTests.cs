@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Archives;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -21,6 +22,28 @@ public sealed class BackupGapsTests : IDisposable
     private string Folder => _root.File("data");
 
     public void Dispose() => _root.Dispose();
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_that_is_to_restore_names_the_members_that_it_waits_for_and_stops_with_its_host()
+    {
+        var (to, port) = ($"Backup:To={Backups.To}", RaftProcess.FreePorts(2));
+        await using (var first = await StartAsync(hasTickets: false, to)) await ArchiveAsync(first, "a");
+        Directory.Delete(Folder, recursive: true);
+        using var log = new LogLines();
+        var builder = Service.Builder(
+            _root,
+            "Production",
+            [to, "Backup:RestoreIfEmpty=true", "NodeId=n1", $"Members=n1=127.0.0.1:{port},n2=127.0.0.1:{port + 1}"]);
+        builder.Logging.SetMinimumLevel(LogLevel.Information).AddProvider(log);
+        var app = builder.UseRaft(raft => raft.AddLocks()).Build();
+        var start = Task.Run(() => Service.StartAsync(app));
+        await log.WithAsync("n1 restores once these members run: n2.");
+
+        app.Lifetime.StopApplication();
+
+        var stopped = await Assert.ThrowsAsync<RaftConfigurationException>(() => start);
+        Assert.Contains("It was stopped while it waited", stopped.Message, StringComparison.Ordinal);
+    }
 
     [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(false, false)]
