@@ -20,6 +20,7 @@ internal static class CertificateIssue
         var (authority, name) = (settings.OwnCertificates, settings.Name);
         string[] nodes =
             [.. settings.Members.Select(member => member.Id.Value).Concat([settings.NodeId]).OfType<string>().Distinct()];
+        var isNewAuthority = !Directory.Exists(authority);
         if (settings.IsClient) RaftCertificates.IssueClient(authority, name, settings.ClientName, folder);
         else if (nodes.Length > 0)
             Array.ForEach(nodes, node => RaftCertificates.Issue(authority, name, node, Path.Combine(folder, node)));
@@ -31,6 +32,7 @@ internal static class CertificateIssue
         PrivateFolder.MarkKeys(authority);
         PrivateFolder.MarkKeys(folder);
         Console.WriteLine($"New certificates are in {folder}. Keep {authority}, which has the key of their CA, off the nodes.");
+        if (isNewAuthority) Console.WriteLine("That CA is new, so nodes with certificates of another one refuse these.");
         Environment.Exit(0);
     }
 }

@@ -240,7 +240,8 @@ internal sealed class NodeApi : IDisposable
             _ => reads ? null : "AllowChanges",
         };
         return options is not null && status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed
-            ? $"{Node} does not offer this. A service must set {options} in MapRaft, and the URL must end with that call's path."
+            ? $"{Node} does not offer this. The URL of a service ends with the path of its API, usually /raft. A service that "
+                + $"calls MapRaft must set {options} there."
                 + (options.EndsWith("AllowChanges", StringComparison.Ordinal)
                     ? " With UseRaft, set Raft:Api:AllowChanges to true."
                     : "")

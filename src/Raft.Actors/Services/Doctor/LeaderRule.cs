@@ -74,6 +74,7 @@ internal static class LeaderRule
         facts.Members.Count == 0
             ? "No node reports the members. Start the nodes, and check "
                 + $"{(facts.UsesAkkaCluster ? $"{facts.Names.Seeds} and " : "")}{facts.Names.Members}."
+                + (facts.UsesAkkaCluster ? "" : " A node with placement does not see one without it.")
             : answering < facts.Majority
                 ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start "
                     + $"{Absent(facts)}, or find out why they are unreachable. "

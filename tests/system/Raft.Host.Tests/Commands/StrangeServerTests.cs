@@ -65,9 +65,9 @@ public sealed class StrangeServerTests
 
     [Theory]
     [InlineData("members", "Is it a raft node?")]
-    [InlineData("actors", "must set Diagnostics in MapRaft, and the URL must")]
-    [InlineData("doctor", "must set Diagnostics in MapRaft, and the URL must")]
-    [InlineData("snapshot", "must set AllowChanges in MapRaft, and the URL must")]
+    [InlineData("actors", "must set Diagnostics there")]
+    [InlineData("doctor", "must set Diagnostics there")]
+    [InlineData("snapshot", "must set AllowChanges there")]
     public async Task A_missing_route_is_explained_by_the_url_or_by_an_option_of_MapRaft(string command, string why)
     {
         using var server = new StrangeServer("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
