@@ -1,16 +1,12 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Raft.Testing;
 
 /// <summary>The real <c>raft</c> program in its own process.</summary>
 public sealed class RaftProcess : ChildProcess
 {
     private const string Program = "raft.dll";
-    private const int FirstPort = 20_000;
-    private const int Ports = 12_000;
 
-    private static int _portsTaken = Random.Shared.Next(Ports);
+    /// <summary>They are below the ports that the system gives to outgoing connections.</summary>
+    private static readonly PortPool Ports = new(first: 20_000, blocks: 60);
 
     private RaftProcess(string[] args, Dictionary<string, string>? environment, IReadOnlyList<string>? launcher, string program)
         : base(
@@ -74,28 +70,6 @@ public sealed class RaftProcess : ChildProcess
         return (await raft.ExitCodeAsync(), raft.Output);
     }
 
-    /// <summary>Returns the first of several consecutive TCP ports that are free at the moment.</summary>
-    public static int FreePorts(int count)
-    {
-        while (true)
-        {
-            // In turn, so that no test gets the ports of another test's node that is down for a moment.
-            var first = FirstPort + ((Interlocked.Add(ref _portsTaken, count) - count) % Ports);
-            if (Enumerable.Range(first, count).All(IsFree)) return first;
-        }
-    }
-
-    private static bool IsFree(int port)
-    {
-        try
-        {
-            using var listener = new TcpListener(IPAddress.Loopback, port);
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
+    /// <inheritdoc cref="PortPool.Take"/>
+    public static int FreePorts(int count) => Ports.Take(count);
 }
