@@ -286,11 +286,27 @@ internal sealed class ServiceBackups
         return !uses.Contains(JournalUse.Used) && (uses.Contains(JournalUse.CutOff) || !uses.Contains(JournalUse.Restored));
     }
 
+    /// <summary>This can take hours, and the host ends the ActorSystem only after the start that it holds up.</summary>
     private async Task RestoreIfEmptyAsync(RaftSetup program)
     {
         if (!await IsEmptyAsync(program).ConfigureAwait(false)) return;
+        var hostStops = ServiceRuntime.ServicesOf(_system).GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping, hostStops);
+        try
+        {
+            await RestoreOrWaitAsync(stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (hostStops.IsCancellationRequested)
+        {
+            throw new RaftConfigurationException(
+                $"{_service.Self} was stopped before it had restored its backups. Its next start begins again.", e);
+        }
+    }
+
+    private async Task RestoreOrWaitAsync(CancellationToken stop)
+    {
         var (log, self, address) = (_service.Log, _service.Self, _setup.Bucket.Address);
-        var contents = await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false);
+        var contents = await ArchiveContents.ReadAsync(_setup.Bucket, stop).ConfigureAwait(false);
         if (contents.IsEmpty)
             throw new RaftConfigurationException(
                 $"{self} has no data, and {address} has no backups to restore. Correct the address; or if the service is new, "
@@ -308,37 +324,23 @@ internal sealed class ServiceBackups
         log.Info("{Node} is empty, and asks through {Address} whether any other process has data.", self, address);
         if (others.Length > 0) log.Info("{Node} restores once these members run: {Members}.", self, string.Join(", ", others));
         _ = _listening.Value;
-        if (await CallAsync(others).ConfigureAwait(false) is not { } alive) await RestoreAsync(others).ConfigureAwait(false);
+        if (await _calls.CallAsync(others, stop).ConfigureAwait(false) is not { } alive)
+            await RestoreAsync(others, stop).ConfigureAwait(false);
         else if (others.Contains(new NodeId(alive))) _whyWaiting = waiting;
         else throw new IOException($"Another process, {alive}, still runs with the backups at {address}. Stop it first.");
     }
 
-    /// <summary>The call can take minutes, and the host ends the ActorSystem only after the start that it holds up.</summary>
-    private async Task<string?> CallAsync(NodeId[] others)
-    {
-        var hostStops = ServiceRuntime.ServicesOf(_system).GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stopping, hostStops);
-        try
-        {
-            return await _calls.CallAsync(others, stop.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException e) when (hostStops.IsCancellationRequested)
-        {
-            throw new IOException("It was stopped while it waited for answers.", e);
-        }
-    }
-
-    private async Task RestoreAsync(NodeId[] others)
+    private async Task RestoreAsync(NodeId[] others, CancellationToken stop)
     {
         // The former service may have added points while it stopped.
-        var contents = await ArchiveContents.ReadAsync(_setup.Bucket, _stopping).ConfigureAwait(false);
-        var plan = await contents.FindAsync(at: null, history: null, _stopping).ConfigureAwait(false);
+        var contents = await ArchiveContents.ReadAsync(_setup.Bucket, stop).ConfigureAwait(false);
+        var plan = await contents.FindAsync(at: null, history: null, stop).ConfigureAwait(false);
         _service.Log.Warning(
             "{Node} restores the state of {Date} from history {History}.",
             _service.Self, HistoryContents.TextOf(plan.Point.Date), plan.History.Number);
         var journals = new OfflineJournals(_system, _service.Self);
-        var groups = journals.WithConfiguredIds(await plan.ReadGroupsAsync(_stopping).ConfigureAwait(false));
+        var groups = journals.WithConfiguredIds(await plan.ReadGroupsAsync(stop).ConfigureAwait(false));
         var cluster = new ClusterRecovery(groups[0].IdIn(JournalImport.NewClusterId()), others);
-        await journals.WriteAsync(plan, groups, cluster, isTrusted: false, _stopping).ConfigureAwait(false);
+        await journals.WriteAsync(plan, groups, cluster, isTrusted: false, stop).ConfigureAwait(false);
     }
 }

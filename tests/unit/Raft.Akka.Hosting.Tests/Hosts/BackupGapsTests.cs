@@ -1,3 +1,4 @@
+using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Archives;
@@ -42,7 +43,30 @@ public sealed class BackupGapsTests : IDisposable
         app.Lifetime.StopApplication();
 
         var stopped = await Assert.ThrowsAsync<RaftConfigurationException>(() => start);
-        Assert.Contains("It was stopped while it waited", stopped.Message, StringComparison.Ordinal);
+        Assert.Contains("n1 was stopped before it had restored", stopped.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>A restore opens a base for its header, and then for its state.</summary>
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_download_ends_with_its_host_and_the_next_start_restores(int opening)
+    {
+        var to = $"Backup:To={Backups.To}";
+        await using (var first = await StartAsync(hasTickets: false, to)) await ArchiveAsync(first, "a");
+        Directory.Delete(Folder, recursive: true);
+        var (store, builder) = (new StallingStore(Backups.OpenStore(), opening), Service.Builder(_root, "Production"));
+        builder.Services.AddAkka("service", akka => akka.WithRaftBackup(own => (own.Store, own.RestoreIfEmpty) = (store, true)));
+        var app = builder.UseRaft(raft => raft.AddLocks()).Build();
+        var start = Task.Run(() => Service.StartAsync(app));
+        await await Task.WhenAny(store.Stalled, start);
+
+        app.Lifetime.StopApplication();
+
+        var stopped = await Assert.ThrowsAsync<RaftConfigurationException>(() => start);
+        Assert.Contains("n1 was stopped before it had restored", stopped.Message, StringComparison.Ordinal);
+        await using var second = await StartAsync(hasTickets: false, to, "Backup:RestoreIfEmpty=true");
+        Assert.True(await HasAsync(second, "locks", "a"));
     }
 
     [Theory, Trait(Lane.Name, Lane.CI)]
@@ -250,4 +274,31 @@ public sealed class BackupGapsTests : IDisposable
 
     private Task<Service> StartAsync(bool hasTickets, params string[] settings) => Service.StartAsync(
         _root, raft => (hasTickets ? raft.AddStateMachine<KeyValueStore>("tickets") : raft).AddLocks(), settings);
+
+    /// <summary>Never answers the request for a base that has this number.</summary>
+    private sealed class StallingStore(IBackupStore store, int opening) : IBackupStore
+    {
+        private readonly TaskCompletionSource _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private int _opened;
+
+        public Task Stalled => _stalled.Task;
+
+        public string Address => store.Address;
+
+        public Task<bool> CreateAsync(string name, Stream content, long length, CancellationToken cancellationToken) =>
+            store.CreateAsync(name, content, length, cancellationToken);
+
+        public Task<Stream?> OpenAsync(string name, CancellationToken cancellationToken)
+        {
+            if (!name.Contains("/bases/", StringComparison.Ordinal) || Interlocked.Increment(ref _opened) != opening)
+                return store.OpenAsync(name, cancellationToken);
+            _stalled.SetResult();
+            return new TaskCompletionSource<Stream?>().Task.WaitAsync(cancellationToken);
+        }
+
+        public IAsyncEnumerable<BackupObject> ListAsync(string folder, CancellationToken cancellationToken) =>
+            store.ListAsync(folder, cancellationToken);
+
+        public Task DeleteAsync(string name, CancellationToken cancellationToken) => store.DeleteAsync(name, cancellationToken);
+    }
 }
