@@ -23,6 +23,18 @@ public sealed class ArchiveAlarmTests
     }
 
     [Fact]
+    public void Clients_that_have_stopped_are_an_alarm_only_if_the_process_goes_on()
+    {
+        var service = new FakeService(_storage, "a").Start();
+
+        (service.AreClientsStopped, service.Letters) = (true, "ab");
+        _storage.Run(seconds: 3);
+
+        Assert.Empty(service.Warnings);
+        Assert.Contains("are behind", service.Write("").Warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_follower_warns_if_its_address_lacks_the_history_of_the_leader()
     {
         var leader = new FakeService(_storage, "a").Start();

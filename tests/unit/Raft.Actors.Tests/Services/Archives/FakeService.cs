@@ -51,6 +51,9 @@ internal sealed class FakeService(FakeStorage storage, string letters)
     /// <summary>Whether it runs an earlier release, which answers only for its status.</summary>
     public bool IsOld { get; set; }
 
+    /// <summary>Whether its process is ending, so that its clients refuse all calls.</summary>
+    public bool AreClientsStopped { get; set; }
+
     public int UnknownMessages { get; private set; }
 
     public string Warnings { get; private set; } = "";
@@ -160,8 +163,9 @@ internal sealed class FakeService(FakeStorage storage, string letters)
     public Task PauseAsync(TimeSpan time, CancellationToken stop) =>
         storage.PauseAsync(_isKilled ? TimeSpan.FromDays(1) : time, stop);
 
-    public Task<IReadOnlyList<IArchivedGroup>> ListAsync(CancellationToken stop) =>
-        Task.FromResult<IReadOnlyList<IArchivedGroup>>(Second is null ? [this] : [this, Second]);
+    public Task<IReadOnlyList<IArchivedGroup>> ListAsync(CancellationToken stop) => AreClientsStopped
+        ? throw new ObjectDisposedException("RaftClient")
+        : Task.FromResult<IReadOnlyList<IArchivedGroup>>(Second is null ? [this] : [this, Second]);
 
     public Task<T> AskAsync<T>(NodeId node, object message, TimeSpan timeout, CancellationToken stop)
         where T : class
