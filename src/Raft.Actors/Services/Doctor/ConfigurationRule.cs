@@ -34,7 +34,9 @@ internal static class ConfigurationRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var findings = Differences(facts).Concat(facts.Diagnostics.SelectMany(node => Risks(node, facts.Names))).ToList();
-        if (findings.Count == 0 && facts.Diagnostics.Count > 0)
+
+        // A node that reaches no other has compared nothing, and a difference may be what keeps them apart.
+        if (findings.Count == 0 && facts.Diagnostics.Count > (facts.Silent.Count > 0 ? 1 : 0))
             findings.Add(Subject.Ok("All responding nodes have the same configuration."));
         return findings;
     }

@@ -307,6 +307,10 @@ public sealed class RulesTests
     }
 
     [Fact]
+    public void A_node_that_reaches_no_other_does_not_call_their_configurations_equal() =>
+        Assert.Empty(ConfigurationRule.Check(Healthy.Without(N2).Without(N3)));
+
+    [Fact]
     public void What_is_each_nodes_own_may_differ() =>
         Assert.Equal(
             Severity.Ok, Assert.Single(ConfigurationRule.Check(Healthy.Set(N2, "raft.leadership-preference", "avoid"))).Severity);
