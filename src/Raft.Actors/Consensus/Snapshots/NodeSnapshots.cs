@@ -97,6 +97,9 @@ internal sealed class NodeSnapshots(
 
     private bool IsOfCheckpoints => Newest is { IsCheckpoint: true } && store.TakesCheckpoints;
 
+    /// <summary>Whether the state is to be in the journal, and the newest snapshot still needs the store.</summary>
+    private bool IsLeavingStore => Newest is { IsCheckpoint: true } && !store.TakesCheckpoints;
+
     /// <summary>
     /// A checkpoint writes only the rows that have changed, but small commands can change large rows. On a tight disk the log
     /// gets a quarter of the room that is left.
@@ -146,7 +149,7 @@ internal sealed class NodeSnapshots(
             Refuse(requester, loss);
         else if (commitIndex == LogIndex.Zero)
             Refuse(requester, $"{settings.NodeId} knows of no committed entry yet; try again once it has heard from a leader.");
-        else if (commitIndex == Index)
+        else if (commitIndex == Index && !IsLeavingStore)
             requester.Tell(Taken(), replyAs);
         else if (IsPaused(now))
             Refuse(requester, $"{Failure} The next attempt is possible in {Math.Ceiling((_pauseEnd - now).TotalSeconds)} s.");

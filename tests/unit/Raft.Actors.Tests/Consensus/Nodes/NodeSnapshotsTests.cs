@@ -78,6 +78,22 @@ public sealed class NodeSnapshotsTests
         Assert.Equal(0, _asked);
     }
 
+    /// <summary>After this answer, an operator takes the store away.</summary>
+    [Fact]
+    public void A_request_waits_until_a_state_that_moves_out_of_its_store_is_in_the_journal()
+    {
+        _snapshots.OnRecovered(Stored(last: 7, "id") with { Store = 5 }, bytesSince: 0);
+        _snapshots.Request(TimeSpan.Zero);
+
+        Ask(_ann, commitIndex: 7);
+        Assert.Empty(_ann.Received);
+
+        Assert.True(Capture(last: 7, "abc"));
+        _snapshots.OnSaved(_snapshots.OnPartsSaved(Point(7)), began: null);
+        _snapshots.AnswerRequesters();
+        Assert.Equal([new SnapshotTaken(Settings.NodeId, new LogIndex(7), 3)], _ann.Received);
+    }
+
     [Fact]
     public void A_snapshot_is_due_when_as_much_was_committed_as_the_settings_say_or_as_the_last_one_takes()
     {
