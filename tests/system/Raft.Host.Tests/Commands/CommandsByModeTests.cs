@@ -36,6 +36,10 @@ public sealed class CommandsByModeTests(SharedNode node, ActorService service, I
         ["effects drop"] = $"{Guid.AllBitsSet}",
         ["messages resend"] = "--all",
         ["messages discard"] = "--all --yes",
+        ["workflows show"] = "Order 7",
+        ["workflows resume"] = "Order 7 --yes",
+        ["workflows cancel"] = "Order 7 --yes",
+        ["workflows terminate"] = "Order 7 --yes",
     };
 
     [Fact]
