@@ -68,7 +68,8 @@ public sealed class BusyBackupTests
             await CommandLine.ExpectAsync(ExitCode.Done, ["restore", file, "--data", shop.PathOf("n1"), "--members", "n1"]);
             await shop.StartAsync("n1");
 
-            var (paid, got) = await Eventually.GetAsync(() => ReadAsync(shop), all => !all.Paid.Except(all.Got).Any());
+            // The restored service delivers the messages, and finishes the handlers, that were under way.
+            var (paid, got) = await Eventually.GetAsync(() => ReadAsync(shop), all => all.Paid.ToHashSet().SetEquals(all.Got));
             Assert.NotEmpty(paid);
             Assert.Equal(paid, got);
         }
