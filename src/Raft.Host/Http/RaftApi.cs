@@ -137,7 +137,12 @@ internal static class RaftApi
         // A socket's events already arrive on the thread pool. Kestrel would wake one more thread for the route, one to send.
         // And it would read a megabyte of each connection before a route has admitted the request.
         builder.WebHost.UseSockets(sockets =>
-            (sockets.UnsafePreferInlineScheduling, sockets.MaxReadBufferSize) = (true, ServerLimits.ReadAheadBytes));
+        {
+            (sockets.UnsafePreferInlineScheduling, sockets.MaxReadBufferSize) = (true, ServerLimits.ReadAheadBytes);
+
+            // After a failover all clients connect at once, and the kernel resets some that find the queue full.
+            sockets.Backlog = ServerLimits.MaxConnections;
+        });
         builder.Services.AddSingleton(ProgramLog.Factory);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeout);
         builder.Services.AddSingleton<IHostLifetime, CallersLifetime>();
