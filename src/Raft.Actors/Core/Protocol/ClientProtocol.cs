@@ -47,6 +47,9 @@ internal record Query(long RequestId, ReadOnlyMemory<byte> Payload)
 
     /// <summary>Whether its client would rather ask the leader than wait for a follower that is behind.</summary>
     public bool HasAlternative { get; init; }
+
+    /// <summary>Counts its answer if the caller is in this process. It is not sent.</summary>
+    public AnswerMemory? Memory { get; init; }
 }
 
 /// <summary>

@@ -199,7 +199,12 @@ internal sealed partial class RaftClientActor
     private void OnAnswered(ClientRequest request, ClientReply reply)
     {
         if (MayMove(request)) _refusals = 0;
-        request.Succeed(reply);
+
+        // A replica of this process has counted its answer already.
+        if (request.Memory is not { IsEmpty: true } memory || memory.TryAdd(reply.PayloadBytes(), isAwaited: true))
+            request.Succeed(reply);
+        else
+            request.Fail(new OverloadedException("This process has no memory for a further large answer. Try again later."));
     }
 
     private bool MayMove(ClientRequest request) => request.Kind == RequestKind.Query && MayMove(request.Consistency);

@@ -58,7 +58,11 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     {
         var queries = new Query[requests.Count];
         for (var i = 0; i < queries.Length; i++)
-            queries[i] = new Query(requests[i].Id, requests[i].Payload) { HasAlternative = requests[i].IsForOwnReplica };
+        {
+            var request = requests[i];
+            queries[i] = new(request.Id, request.Payload) { HasAlternative = request.IsForOwnReplica, Memory = request.Memory };
+        }
+
         return new ClientQuery(queries, consistency) { Cluster = cluster.Id };
     }
 

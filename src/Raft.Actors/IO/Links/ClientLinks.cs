@@ -20,7 +20,7 @@ internal sealed class ClientLinks(ExtendedActorSystem system, Func<Address, RpcB
     /// <summary>Returns the reference by which to reach a node or a client.</summary>
     public IActorRef Via(IActorRef actor) =>
         batcherOf(actor.Path.Address) is { TakesClientMessages: true } process && NameOf(actor) is { } name
-            ? new BatchedRef(actor, name, process)
+            ? new BatchedRef(actor, name, process, _open)
             : _open.Direct(actor);
 
     /// <summary>Passes requests on to the nodes of this process, and replies to its clients.</summary>
@@ -50,8 +50,11 @@ internal sealed class ClientLinks(ExtendedActorSystem system, Func<Address, RpcB
     private static ActorName? NameOf(IActorRef? actor) =>
         actor?.Path is { Depth: 2, Parent.Name: Guardian } path ? new ActorName(path.Name, path.Uid) : null;
 
-    private sealed class BatchedRef(IActorRef actor, ActorName name, RpcBatcher process) : MinimalActorRef
+    private sealed class BatchedRef(IActorRef actor, ActorName name, RpcBatcher process, OpenLinks links)
+        : MinimalActorRef, IRemoteClient
     {
+        public AnswerMemory? Answers => links.Find(Path.Address.Host!, Path.Address.Port ?? 0)?.Answers;
+
         public override ActorPath Path => actor.Path;
 
         public override IActorRefProvider Provider => ((IInternalActorRef)actor).Provider;

@@ -13,7 +13,7 @@ namespace Raft.Actors.Links;
 /// </summary>
 /// <param name="actor">Akka.Remote's reference.</param>
 /// <param name="links">The connections of this process.</param>
-internal sealed class DirectRef(IInternalActorRef actor, OpenLinks links) : MinimalActorRef
+internal sealed class DirectRef(IInternalActorRef actor, OpenLinks links) : MinimalActorRef, IRemoteClient
 {
     private const ulong NoSequence = ulong.MaxValue;
 
@@ -32,11 +32,16 @@ internal sealed class DirectRef(IInternalActorRef actor, OpenLinks links) : Mini
     public override bool IsLocal => false;
 
     /// <inheritdoc/>
+    public AnswerMemory? Answers => Link?.Answers;
+
+    private Link? Link => links.Find(Path.Address.Host!, Path.Address.Port ?? 0);
+
+    /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
         var isSent = message is RaftRpc or RpcBatch or Propose or ClientQuery or ClientReplies
             && sender is { Path.Address.HasLocalScope: true }
-            && links.Find(Path.Address.Host!, Path.Address.Port ?? 0) is { IsDirect: true } link
+            && Link is { IsDirect: true } link
             && FrameOf(message, sender) is var frame && frame.CalculateSize() <= links.MaxFrameBytes
             && link.WriteDirectly(UnsafeByteOperations.UnsafeWrap(frame.ToByteArray()));
         if (!isSent) actor.Tell(message, sender);

@@ -1,5 +1,6 @@
 using Akka.Remote.Transport;
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Links;
 
@@ -34,6 +35,9 @@ internal sealed class Link : AssociationHandle
     /// <summary>A number that no other connection of this ActorSystem has.</summary>
     public long Number { get; }
 
+    /// <summary>The answers that wait for the connection. Akka.Remote would keep any amount of them.</summary>
+    public AnswerMemory Answers { get; } = new(HeapBudget.OfProcess);
+
     /// <summary>How many payloads the connection has received.</summary>
     public long Received => Interlocked.Read(ref _received);
 
@@ -44,7 +48,12 @@ internal sealed class Link : AssociationHandle
     public bool IsDirect => _isDirect && !_hasRefused;
 
     /// <summary>The link monitor checks the connection. Its own probes keep it in use.</summary>
-    public void Check() => (_isDirect, _hasCarried, _hasRefused) = (_hasCarried && !_hasRefused, false, false);
+    public void Check()
+    {
+        // Nothing has had to wait, so what still counts was dropped on its way here.
+        if (!_hasRefused) Answers.Clear();
+        (_isDirect, _hasCarried, _hasRefused) = (_hasCarried && !_hasRefused, false, false);
+    }
 
     public override bool Write(ByteString payload)
     {
@@ -55,9 +64,10 @@ internal sealed class Link : AssociationHandle
     /// <returns>False if the frame was not sent and never will be.</returns>
     public bool WriteDirectly(ByteString frame)
     {
-        if (_real.Write(frame)) return true;
-        _hasRefused = true;
-        return false;
+        var isSent = _real.Write(frame);
+        if (isSent) Answers.OnSent(frame.Length);
+        else _hasRefused = true;
+        return isSent;
     }
 
 #pragma warning disable CS0618, CS0672 // Disassociate(reason, log) calls this obsolete overload.

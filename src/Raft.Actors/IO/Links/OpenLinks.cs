@@ -42,7 +42,11 @@ internal sealed class OpenLinks : IExtension
     public void Opened(Link link) => _open[KeyOf(link)] = link;
 
     /// <summary>Removes a closed connection.</summary>
-    public void Closed(Link link) => _open.TryRemove(KeyValuePair.Create(KeyOf(link), link));
+    public void Closed(Link link)
+    {
+        _open.TryRemove(KeyValuePair.Create(KeyOf(link), link));
+        link.Answers.Dispose();
+    }
 
     private static DirectRef NewRef(RemoteActorRef actor, OpenLinks links) => new(actor, links);
 

@@ -343,7 +343,10 @@ internal sealed class StateMachineActor(
         try
         {
             if (adapter?.TryBeginQuery(all, query, _lastApplied) == true) return null;
-            return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
+            var result = guards.Calls.Query(machine, query);
+            return (query.Memory ?? (all.Client as IRemoteClient)?.Answers)?.TryAdd(result.Length) == false
+                ? new Overloaded(query.RequestId)
+                : new QueryAnswered(query.RequestId, _lastApplied, result);
         }
         catch (Exception e)
         {

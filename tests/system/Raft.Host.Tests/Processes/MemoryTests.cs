@@ -1,4 +1,7 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -93,8 +96,15 @@ public sealed class MemoryTests
         {
             using var request = new HttpRequestMessage(method, $"kv/{key}");
             if (method == HttpMethod.Put) request.Content = new ByteArrayContent(value);
-            using var answer = await http.SendAsync(request);
-            return answer.StatusCode;
+            try
+            {
+                using var answer = await http.SendAsync(request);
+                return answer.StatusCode;
+            }
+            catch (HttpRequestException e)
+            {
+                throw new HttpRequestException($"{method} {key} failed. The node has printed:\n{node.Output}", e);
+            }
         }
 
         await Eventually.GetAsync(() => SendAsync(HttpMethod.Put, "first"), status => status == HttpStatusCode.OK);
@@ -110,6 +120,40 @@ public sealed class MemoryTests
 
         Assert.Empty(puts.Union(reads).Except([HttpStatusCode.OK, HttpStatusCode.TooManyRequests]));
         Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Put, "last"));
+    }
+
+    /// <summary>The node that is asked finds all requests at once, as after a pause of its collector.</summary>
+    [Fact]
+    public async Task A_burst_of_reads_of_the_largest_value_at_the_leader_or_a_follower_ends_no_node()
+    {
+        const int Readers = 3000;
+        using var data = new TempFolder();
+        await using var cluster = await NodeCluster.StartAsync(
+            ProcessRunner.Instance, data, new() { ["DOTNET_GCHeapHardLimit"] = "0x18000000", ["DOTNET_DbgEnableMiniDump"] = "0" });
+        await CommandLine.WhenServedAsync("kv", "put", "large", new string('v', Value), "--node", cluster.Url(0));
+        foreach (var (node, url) in cluster.Urls.Index())
+        {
+            var address = new Uri(url);
+            var request = Encoding.ASCII.GetBytes(
+                $"GET /api/kv/large HTTP/1.1\r\nHost: {address.Authority}\r\nConnection: close\r\n\r\n");
+            List<TcpClient> readers = [.. Enumerable.Range(0, Readers).Select(_ => new TcpClient(address.Host, address.Port))];
+            await cluster.ProcessOf(node).SendAsync("STOP");
+            foreach (var reader in readers) await reader.GetStream().WriteAsync(request);
+            await cluster.ProcessOf(node).SendAsync("CONT");
+
+            var statuses = await Task.WhenAll(readers.Select(StatusOfAsync)).WaitAsync(Patience);
+
+            Assert.Contains("HTTP/1.1 200 OK", statuses);
+        }
+
+        foreach (var node in Enumerable.Range(0, cluster.Urls.Count))
+            Assert.False(cluster.ProcessOf(node).HasExited, cluster.ProcessOf(node).Output);
+    }
+
+    private static async Task<string?> StatusOfAsync(TcpClient connection)
+    {
+        using var answer = new StreamReader(connection.GetStream());
+        using (connection) return await answer.ReadLineAsync();
     }
 
     /// <param name="data">The folder of the journal.</param>

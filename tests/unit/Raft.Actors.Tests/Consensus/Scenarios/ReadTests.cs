@@ -36,6 +36,29 @@ public sealed class ReadTests : RaftScenario
         Assert.Equal(1, Assert.IsType<QueryAnswered>(probe.ExpectMsg<ClientReplies>().Replies[0]).AppliedIndex.Value);
     }
 
+    [Fact]
+    public void Large_answers_are_refused_while_those_that_no_caller_has_taken_fill_the_memory()
+    {
+        Leader(members: 1);
+        Client.Proposes(new string('a', 9_000));
+        Settle();
+        var (heap, probe) = (new HeapBudget(heapBytes: 3 * 20_000), CreateTestProbe());
+        ClientReply Ask(AnswerMemory memory)
+        {
+            Tell(new ClientQuery([new Query(1, default) { Memory = memory }], ReadConsistency.Linearizable), probe.Ref);
+            return probe.ExpectMsg<ClientReplies>().Replies[0];
+        }
+
+        using AnswerMemory second = new(heap), third = new(heap);
+        using (var first = new AnswerMemory(heap))
+        {
+            Assert.All([Ask(first), Ask(second)], reply => Assert.IsType<QueryAnswered>(reply));
+            Assert.IsType<Overloaded>(Ask(third));
+        }
+
+        Assert.IsType<QueryAnswered>(Ask(third));
+    }
+
     /// <summary>§8: before an entry of its own term is committed, a leader does not know the commit index. Hazard 12.</summary>
     [Fact]
     public void A_new_leader_answers_no_query_before_an_entry_of_its_term_is_committed()

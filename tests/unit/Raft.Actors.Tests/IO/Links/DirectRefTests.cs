@@ -76,6 +76,38 @@ public sealed class DirectRefTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_answer_counts_until_the_connection_takes_it()
+    {
+        await ConnectAsync(Recording);
+        Link.Check();
+        var answers = ((IRemoteClient)Direct).Answers!;
+        Assert.True(answers.TryAdd(10_000));
+
+        Tap.RefusesNext = true;
+        Assert.False(Link.WriteDirectly(ByteString.CopyFrom([0x0a, .. new byte[10_000]])));
+        Link.Check();
+        Assert.False(answers.IsEmpty);
+
+        _ear.Tell(new ClientReplies([new QueryAnswered(1, new LogIndex(1), new byte[10_000])]), _sender);
+        await HearAsync();
+        await Eventually.TrueAsync(() => answers.IsEmpty);
+    }
+
+    [Fact]
+    public async Task An_answer_that_was_dropped_counts_no_longer_than_until_the_next_check_or_the_end_of_the_connection()
+    {
+        await ConnectAsync(Recording);
+        var link = Link;
+        Assert.True(link.Answers.TryAdd(10_000));
+        link.Check();
+        Assert.True(link.Answers.IsEmpty);
+
+        Assert.True(link.Answers.TryAdd(10_000));
+        OpenLinks.Of(_one).Closed(link);
+        Assert.True(link.Answers.IsEmpty);
+    }
+
+    [Fact]
     public async Task A_frame_that_is_too_large_is_left_to_Akka_which_drops_it_and_keeps_the_connection()
     {
         await ConnectAsync(Recording);
