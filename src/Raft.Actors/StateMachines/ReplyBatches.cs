@@ -13,15 +13,21 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
     private const int ReplyOverhead = 64;
     private readonly Dictionary<IActorRef, Batch> _batches = [];
 
-    public void Add(IActorRef client, ClientReply reply)
-    {
-        var bytes = EncodedBytes(reply);
-        if (bytes > maxBytes)
-        {
-            reply = TooLarge(reply, bytes);
-            bytes = EncodedBytes(reply);
-        }
+    /// <summary>Whether the state machine has found room for the work on these replies, so that they may take more.</summary>
+    public bool AreAwaited { get; init; }
 
+    /// <param name="client">Who gets the reply.</param>
+    /// <param name="reply">The reply.</param>
+    /// <param name="memory">The <see cref="Query.Memory"/> of the query that it answers.</param>
+    public void Add(IActorRef client, ClientReply reply, AnswerMemory? memory = null)
+    {
+        if (EncodedBytes(reply) is var size && size > maxBytes)
+            reply = TooLarge(reply, size);
+        else if (reply is QueryAnswered { Result.Length: >= AnswerMemory.MinBytes and var length }
+            && (memory ?? (client as IRemoteClient)?.Answers)?.TryAdd(length, AreAwaited) == false)
+            reply = new Overloaded(reply.RequestId);
+
+        var bytes = EncodedBytes(reply);
         if (!_batches.TryGetValue(client, out var batch)) _batches[client] = batch = new Batch();
         if (batch.Bytes + bytes > maxBytes) Send(client, batch);
         batch.Replies.Add(reply);

@@ -8,7 +8,7 @@ namespace Raft.Actors.Protocol;
 internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
 {
     /// <summary>Smaller answers are limited well enough by their number.</summary>
-    private const int MinBytes = 4 << 10;
+    public const int MinBytes = 4 << 10;
 
     private long _held;
     private volatile bool _isDisposed;

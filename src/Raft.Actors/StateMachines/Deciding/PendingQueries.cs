@@ -33,6 +33,7 @@ internal sealed class PendingQueries(
         {
             Cluster = batch.Cluster,
             IsLinearizable = batch.IsLinearizable,
+            Memory = query.Memory,
         };
         _pending.Add(pending);
         var hasBegun = false;
@@ -73,7 +74,8 @@ internal sealed class PendingQueries(
     private void End(PendingQuery pending, ClientReply reply)
     {
         if (!_pending.Remove(pending)) return;
-        (_replies ??= new ReplyBatches(replyAs, settings.MaxAppendBytes)).Add(pending.Client, reply);
+        _replies ??= new ReplyBatches(replyAs, settings.MaxAppendBytes) { AreAwaited = true };
+        _replies.Add(pending.Client, reply, pending.Memory);
     }
 
     /// <summary>
@@ -91,6 +93,8 @@ internal sealed class PendingQueries(
         public ClusterId Cluster { get; init; }
 
         public bool IsLinearizable { get; init; }
+
+        public AnswerMemory? Memory { get; init; }
 
         public bool IsSlow { get; set; }
 

@@ -210,7 +210,7 @@ internal sealed class StateMachineActor(
         foreach (var query in answer.Queries)
         {
             var reply = answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(answer, query);
-            if (reply is not null) replies.Add(answer.Client, reply);
+            if (reply is not null) replies.Add(answer.Client, reply, query.Memory);
         }
 
         RequireStore();
@@ -343,10 +343,7 @@ internal sealed class StateMachineActor(
         try
         {
             if (adapter?.TryBeginQuery(all, query, _lastApplied) == true) return null;
-            var result = guards.Calls.Query(machine, query);
-            return (query.Memory ?? (all.Client as IRemoteClient)?.Answers)?.TryAdd(result.Length) == false
-                ? new Overloaded(query.RequestId)
-                : new QueryAnswered(query.RequestId, _lastApplied, result);
+            return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
         catch (Exception e)
         {

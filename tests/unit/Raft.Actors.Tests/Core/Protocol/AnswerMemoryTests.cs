@@ -1,4 +1,8 @@
+using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tests.Configuration;
+using Raft.Actors.Tests.Nodes;
 using Xunit;
 
 namespace Raft.Actors.Tests.Protocol;
@@ -15,6 +19,28 @@ public sealed class AnswerMemoryTests
 
         Assert.False(memory.TryAdd(10_000));
         Assert.Equal(0, _heap[HeapHolder.Pages]);
+    }
+
+    [Fact]
+    public void Answers_that_come_later_count_too_and_may_take_half_as_much_again()
+    {
+        var (client, waiting) = (new RecordingRef("client"), new List<IPendingQuery>());
+        using var memory = new AnswerMemory(new HeapBudget(heapBytes: 3 * 20_000));
+        var queries = new PendingQueries(Keep, new RecordingRef("node"), TestSettings.With(""));
+        for (var id = 0; id < 4; id++)
+            queries.TryBegin(new AnswerQueries(client, []), new Query(id, default) { Memory = memory }, LogIndex.Zero);
+
+        foreach (var query in waiting) query.Answer(new byte[10_000]);
+        queries.SendReplies();
+
+        var replies = client.Received.Cast<ClientReplies>().SelectMany(batch => batch.Replies);
+        Assert.Equal([false, false, false, true], replies.Select(reply => reply is Overloaded));
+
+        bool Keep(ReadOnlyMemory<byte> payload, IPendingQuery query)
+        {
+            waiting.Add(query);
+            return true;
+        }
     }
 
     [Fact]
