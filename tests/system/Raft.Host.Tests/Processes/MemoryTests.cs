@@ -123,19 +123,23 @@ public sealed class MemoryTests
     }
 
     /// <summary>The node that is asked finds all requests at once, as after a pause of its collector.</summary>
-    [Fact]
-    public async Task A_burst_of_reads_of_the_largest_value_at_the_leader_or_a_follower_ends_no_node()
+    [Theory]
+    [InlineData("GET /api/kv/large", "")]
+    [InlineData("POST /api/txn", """{"then":[{"get":"large"},{"put":"small","text":"a"}]}""")]
+    public async Task A_burst_of_reads_of_the_largest_value_at_the_leader_or_a_follower_ends_no_node(string route, string body)
     {
         const int Readers = 3000;
         using var data = new TempFolder();
-        await using var cluster = await NodeCluster.StartAsync(
-            ProcessRunner.Instance, data, new() { ["DOTNET_GCHeapHardLimit"] = "0x18000000", ["DOTNET_DbgEnableMiniDump"] = "0" });
+        Dictionary<string, string> small =
+            new() { ["DOTNET_GCHeapHardLimit"] = "0x18000000", ["DOTNET_DbgEnableMiniDump"] = "0" };
+        await using var cluster = await NodeCluster.StartAsync(ProcessRunner.Instance, data, small);
         await CommandLine.WhenServedAsync("kv", "put", "large", new string('v', Value), "--node", cluster.Url(0));
         foreach (var (node, url) in cluster.Urls.Index())
         {
             var address = new Uri(url);
             var request = Encoding.ASCII.GetBytes(
-                $"GET /api/kv/large HTTP/1.1\r\nHost: {address.Authority}\r\nConnection: close\r\n\r\n");
+                $"{route} HTTP/1.1\r\nHost: {address.Authority}\r\nContent-Type: application/json\r\n"
+                + $"Content-Length: {body.Length}\r\nConnection: close\r\n\r\n{body}");
             List<TcpClient> readers = [.. Enumerable.Range(0, Readers).Select(_ => new TcpClient(address.Host, address.Port))];
             await cluster.ProcessOf(node).SendAsync("STOP");
             foreach (var reader in readers) await reader.GetStream().WriteAsync(request);
