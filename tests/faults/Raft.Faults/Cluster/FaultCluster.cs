@@ -115,17 +115,27 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     /// <exception cref="TimeoutException">It did not in time.</exception>
     public async Task WaitForLeasedReadAsync(int node, TimeSpan patience, CancellationToken cancellationToken)
     {
-        async Task<string> CountsAsync() => string.Concat(
-            (await http.GetStringAsync($"{UrlOf(node)}/metrics", cancellationToken)).Split('\n')
-            .Where(line => line.StartsWith("raft_reads_leased_total", StringComparison.Ordinal))
-            .Select(line => line[line.LastIndexOf('}')..].Split(' ')[1] + " "));
-
-        var (begun, before) = (Stopwatch.GetTimestamp(), await CountsAsync());
-        while (await CountsAsync() == before)
+        var (begun, before) = (Stopwatch.GetTimestamp(), default(string));
+        while (await LeasedReadsAsync(node, cancellationToken) is not { } now || now == (before ??= now))
         {
             if (Stopwatch.GetElapsedTime(begun) > patience)
                 throw new TimeoutException($"{NameOf(node)} answered no read by a lease within {patience.TotalSeconds} s.");
             await Task.Delay(PollInterval, cancellationToken);
+        }
+    }
+
+    /// <returns>Null if the node does not answer in time, as one that has just started may not.</returns>
+    private async Task<string?> LeasedReadsAsync(int node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return string.Concat((await http.GetStringAsync($"{UrlOf(node)}/metrics", cancellationToken)).Split('\n')
+                .Where(line => line.StartsWith("raft_reads_leased_total", StringComparison.Ordinal))
+                .Select(line => line[line.LastIndexOf('}')..].Split(' ')[1] + " "));
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
         }
     }
 
