@@ -34,9 +34,9 @@ internal static class Describe
     private static bool IsLeaf(object value) =>
         value.GetType().IsPrimitive || value.GetType().IsEnum || value is TimeSpan or DateTimeOffset or UInt128;
 
-    /// <summary>The fields of an RPC that the paper does not have are internal.</summary>
+    /// <summary>The fields of an RPC that the paper does not have are internal. Memory stays in its process.</summary>
     private static IEnumerable<(string Name, object? Value)> Parts(object value) => value.GetType()
         .GetProperties(BindingFlags.Public | BindingFlags.Instance | (value is RaftRpc ? BindingFlags.NonPublic : default))
-        .Where(p => p.GetMethod is { IsPublic: true } or { IsAssembly: true })
+        .Where(p => p.GetMethod is { IsPublic: true } or { IsAssembly: true } && p.PropertyType != typeof(AnswerMemory))
         .Select(p => (p.Name, p.GetValue(value)));
 }
