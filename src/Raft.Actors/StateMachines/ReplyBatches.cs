@@ -11,21 +11,34 @@ namespace Raft.Actors.StateMachines;
 internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
 {
     private const int ReplyOverhead = 64;
+
+    /// <summary>A thread delivers its messages only after its turn, so results of this size end the turn.</summary>
+    private const int MaxTurnBytes = 4 << 20;
+
     private readonly Dictionary<IActorRef, Batch> _batches = [];
+    private long _largeBytes;
 
     /// <summary>Whether the state machine has found room for the work on these replies, so that they may take more.</summary>
     public bool AreAwaited { get; init; }
 
+    /// <summary>Whether the results are new copies. They count then, and the owner must pause once this is full.</summary>
+    public bool MakesResults { get; init; }
+
+    /// <summary>Holds the result that has found no room; null if all have.</summary>
+    public AnswerMemory? Overdrawn { get; private set; }
+
+    public bool IsFull => Overdrawn is not null || _largeBytes >= MaxTurnBytes;
+
     /// <param name="client">Who gets the reply.</param>
     /// <param name="reply">The reply.</param>
-    /// <param name="memory">The <see cref="Query.Memory"/> of the query that it answers.</param>
+    /// <param name="memory">The memory of the request, if its caller is in this process.</param>
     public void Add(IActorRef client, ClientReply reply, AnswerMemory? memory = null)
     {
         if (EncodedBytes(reply) is var size && size > maxBytes)
             reply = TooLarge(reply, size);
-        else if (reply is QueryAnswered { Result.Length: >= AnswerMemory.MinBytes and var length }
-            && (memory ?? (client as IRemoteClient)?.Answers)?.TryAdd(length, AreAwaited) == false)
-            reply = new Overloaded(reply.RequestId);
+        else if (size >= ReplyOverhead + AnswerMemory.MinBytes
+            && (reply is QueryAnswered || (reply is CommandApplied && MakesResults)))
+            reply = Counted(reply, reply.PayloadBytes(), memory ?? (client as IRemoteClient)?.Answers);
 
         var bytes = EncodedBytes(reply);
         if (!_batches.TryGetValue(client, out var batch)) _batches[client] = batch = new Batch();
@@ -44,6 +57,25 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
         client.Tell(new ClientReplies(batch.Replies), sender);
         batch.Replies = [];
         batch.Bytes = 0;
+    }
+
+    /// <summary>Returns a large reply, or a small one in its place if it must be dropped.</summary>
+    private ClientReply Counted(ClientReply reply, int bytes, AnswerMemory? memory)
+    {
+        _largeBytes += bytes;
+        var isRead = memory?.IsRead != false;
+        if (memory is null || (isRead && memory.TryAdd(bytes, AreAwaited))) return reply;
+        if (reply is not CommandApplied applied) return new Overloaded(reply.RequestId);
+
+        // A client that still waits repeats the command, and gets the result that its session has kept.
+        if (!isRead || memory.IsSlow)
+            return new OutcomeUnknown(
+                reply.RequestId, $"The command was applied at index {applied.Index}, but there is no memory to send its result.")
+            { IsFinal = !isRead };
+
+        memory.Add(bytes);
+        Overdrawn = memory;
+        return reply;
     }
 
     private ClientReply TooLarge(ClientReply reply, int bytes) => reply switch

@@ -15,6 +15,13 @@ internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries, IReadOnly
 
     /// <summary>Whether the state is known to be wrong, so that watches must not get its changes.</summary>
     public bool HasDiverged { get; init; }
+
+    /// <summary>Returns the part that follows an index; null if none does.</summary>
+    public ApplyCommitted? After(LogIndex index) => Entries[^1].Index <= index ? null : this with
+    {
+        Entries = [.. Entries.SkipWhile(entry => entry.Index <= index)],
+        Waiting = [.. Waiting.SkipWhile(client => client.Index <= index)],
+    };
 }
 
 /// <summary>Answers queries from the state when the message arrives.</summary>
@@ -143,4 +150,7 @@ internal readonly record struct WaitingClient(LogIndex Index, IActorRef Client, 
 {
     /// <summary>What is measured of the command.</summary>
     public AcceptedCommand Accepted { get; init; }
+
+    /// <inheritdoc cref="Proposal.Memory"/>
+    public AnswerMemory? Memory { get; init; }
 }

@@ -168,7 +168,7 @@ internal sealed class ProposalQueue
             var origin = proposal.Origin is KeyedCommand keyed ? keyed.InEntry(proposal.Command.Span) : proposal.Origin;
             var entry = opens ? OpenSession() : Add(proposal.Kind, proposal.Command, origin);
             var waiting = new WaitingClient(entry.Index, client, proposal.RequestId, proposal.Command.Length);
-            _uncommitted.Enqueue(waiting with { Accepted = accepted });
+            _uncommitted.Enqueue(waiting with { Accepted = accepted, Memory = proposal.Memory });
             _leader.Telemetry.Appended(accepted, waiting.Index, _leader.Term);
         }
 

@@ -1,8 +1,8 @@
 namespace Raft.Actors.Protocol;
 
 /// <summary>
-/// The large answers on their way to one caller or one connection (docs/design/memory.md). A state machine makes them faster than
-/// either takes them, and each is a copy. Thread-safe.
+/// The large answers and results on their way to one caller or one connection (docs/design/memory.md). A state machine makes them
+/// faster than either takes them, and each is a copy. Thread-safe.
 /// </summary>
 /// <param name="heap">The budget of the process.</param>
 internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
@@ -11,41 +11,70 @@ internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
     public const int MinBytes = 4 << 10;
 
     private long _held;
-    private volatile bool _isDisposed;
+    private int _isDisposed;
+    private volatile bool _isSlow;
+    private TaskCompletionSource? _taken;
 
     public bool IsEmpty => Volatile.Read(ref _held) == 0;
 
+    /// <summary>Whether a state machine has waited in vain for the answers that are still held.</summary>
+    public bool IsSlow => _isSlow && !IsEmpty;
+
+    /// <summary>Whether anybody would read a further answer.</summary>
+    public bool IsRead => Volatile.Read(ref _isDisposed) == 0;
+
     /// <inheritdoc cref="HeapBudget.HasRoom" path="/param"/>
-    /// <returns>False if the answer must be dropped: there is no room, or nobody waits for it.</returns>
+    /// <returns>False if there is no room.</returns>
     public bool TryAdd(int bytes, bool isAwaited = false)
     {
         if (bytes < MinBytes) return true;
-        if (!heap.TryAdd(HeapHolder.Pages, bytes, isAwaited)) return false;
-        Interlocked.Add(ref _held, bytes);
-        if (!_isDisposed) return true;
-        Clear();
-        return false;
+        if (!heap.HasRoom(HeapHolder.Pages, bytes, isAwaited)) return false;
+        Add(bytes);
+        return true;
     }
+
+    /// <summary>Counts an answer although there is no room.</summary>
+    public void Add(int bytes)
+    {
+        heap.Add(HeapHolder.Pages, bytes);
+        Interlocked.Add(ref _held, bytes);
+        if (!IsRead) Clear();
+    }
+
+    /// <summary>Returns a task that ends when no answer is held.</summary>
+    public Task WhenTaken()
+    {
+        var fresh = new TaskCompletionSource();
+        var taken = Interlocked.CompareExchange(ref _taken, fresh, null) ?? fresh;
+        return IsEmpty ? Task.CompletedTask : taken.Task;
+    }
+
+    public void OnNotTaken() => _isSlow = !IsEmpty;
 
     /// <summary>A message of this size has left, which may have had an answer.</summary>
     public void OnSent(int bytes)
     {
-        if (bytes < MinBytes || IsEmpty) return;
-        var held = Interlocked.Exchange(ref _held, 0);
-        heap.Add(HeapHolder.Pages, -Math.Min(held, bytes));
-        Interlocked.Add(ref _held, Math.Max(0, held - bytes));
-        if (_isDisposed) Clear();
+        if (bytes >= MinBytes) Release(bytes);
     }
 
-    public void Clear()
-    {
-        if (Interlocked.Exchange(ref _held, 0) is > 0 and var held) heap.Add(HeapHolder.Pages, -held);
-    }
+    public void Clear() => Release(long.MaxValue);
 
     public void Dispose()
     {
-        _isDisposed = true;
+        Interlocked.Exchange(ref _isDisposed, 1);
         Clear();
+    }
+
+    private void Release(long bytes)
+    {
+        long held;
+        do held = Volatile.Read(ref _held);
+        while (held > 0 && Interlocked.CompareExchange(ref _held, Math.Max(0, held - bytes), held) != held);
+        if (held == 0) return;
+        heap.Add(HeapHolder.Pages, -Math.Min(held, bytes));
+        if (held > bytes) return;
+        _isSlow = false;
+        Interlocked.Exchange(ref _taken, null)?.SetResult();
     }
 }
 

@@ -33,6 +33,9 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
 
     /// <summary>That moment in log time, which no delay of this message shifts; null if the leader has named none.</summary>
     public TimeSpan? NewsAt { get; init; }
+
+    /// <summary>Counts its result if the caller is in this process. It is not sent.</summary>
+    public AnswerMemory? Memory { get; init; }
 }
 
 /// <summary>A client's query.</summary>

@@ -39,7 +39,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>How recent the answer to a query must be.</summary>
     public ReadConsistency Consistency { get; init; }
 
-    /// <summary>Counts the answer to a query until its caller has it; null for a command, and in the simulation.</summary>
+    /// <summary>Counts the answer or result until its caller has it; null in the simulation.</summary>
     public AnswerMemory? Memory { get; set; }
 
     /// <summary>Whether this linearizable query goes to the replica of its own process, as a follower read.</summary>

@@ -130,7 +130,7 @@ public sealed class RaftClient : IRaftClient, IMetadataClient, IReplicaClient
         using var span = Spans.Request(request.Kind == RequestKind.Query ? "raft.query" : "raft.propose");
         request.TraceFrom(span);
         ObjectDisposedException.ThrowIf(_isDisposed || _stopped.IsCancellationRequested, this);
-        using var memory = request.Memory = request.Kind == RequestKind.Query ? new AnswerMemory(HeapBudget.OfProcess) : null;
+        using var memory = request.Memory = new AnswerMemory(HeapBudget.OfProcess);
         var reply = UrgentRequests.ReplyTo(request);
         using var unread = _stopped.UnsafeRegister(static sent => ((ClientRequest)sent!).OnClientStopped(), request);
         _actor.Tell(request, ActorRefs.NoSender);

@@ -32,6 +32,7 @@ internal sealed partial class RaftClientActor(
     private readonly OwnCluster _cluster = cluster;
     private readonly ClusterSearch _search = new(cluster, kind);
     private readonly Dictionary<long, ClientRequest> _pending = [];
+    private readonly EarlierAttempts _earlier = new();
     private readonly List<ClientRequest> _paused = [];
     private readonly RequestBatches _batches = new(settings, cluster, via);
     private readonly OwnReplica _own = new(isFirst: kind is ContactKind.OwnNodeFirst or ContactKind.Named);
@@ -183,7 +184,12 @@ internal sealed partial class RaftClientActor(
         if (isLeader) _heardAt = Now;
         foreach (var reply in message.Replies)
         {
-            if (!_pending.TryGetValue(reply.RequestId, out var request)) continue;
+            if (!_pending.TryGetValue(reply.RequestId, out var request))
+            {
+                OnLate(reply);
+                continue;
+            }
+
             if (reply is NotLeader or Overloaded or ReadOnly or SessionExpired) request.OnRefused();
             if (request.IsForOwnReplica && reply is NotLeader or Overloaded) TurnToLeader(request, _settings.SearchAfter);
             else if (request.IsForOwnReplica && reply is RequestRefused { Code: RefusalCodes.ForLeader }) TurnToLeader(request);
@@ -194,6 +200,17 @@ internal sealed partial class RaftClientActor(
         for (var i = 0; i < message.Slow.Count; i++) OnSlow(message.Slow[i]);
         if (_outbox.Count > 0 && _leader is not null) SendSoon();
         RetryWhileRequestsWait();
+    }
+
+    /// <summary>The session may have dropped a large result by the time that the repetition of its command is applied.</summary>
+    private void OnLate(ClientReply reply)
+    {
+        if (reply is not CommandApplied { Result.Length: >= AnswerMemory.MinBytes }) return;
+        if (_earlier.Find(reply.RequestId) is not { } request) return;
+
+        // The reply says nothing about when the current attempt reached the session.
+        request.TakeBack();
+        End(request, reply);
     }
 
     /// <summary>
@@ -243,12 +260,13 @@ internal sealed partial class RaftClientActor(
     }
 
     /// <summary>
-    /// Puts a request back, with a new id: the client ignores late or repeated replies to the previous attempt. The sequence
-    /// number stays, so that the group applies the command once.
+    /// Puts a request back, with a new id: the client ignores late or repeated replies to the previous attempt, except a large
+    /// result. The sequence number stays, so that the group applies the command once.
     /// </summary>
     private void SendAgain(ClientRequest request, bool isPaused = false)
     {
         _pending.Remove(request.Id);
+        if (request.Kind == RequestKind.Command && request.MayBeDone) _earlier.Add(request);
         request.Id = ++_lastId;
         _pending.Add(request.Id, request);
         request.TakeBack();
@@ -287,6 +305,7 @@ internal sealed partial class RaftClientActor(
     private void Remove(ClientRequest request)
     {
         _pending.Remove(request.Id);
+        _earlier.Remove(request);
         if (request.IsWaiting) _waiting--;
         if (request == _opening) _opening = null;
         request.Session?.End(request.Sequence);

@@ -78,6 +78,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
         Kind = request.Kind == RequestKind.OpenSession ? EntryKind.OpenSession : EntryKind.Command,
         Origin = request.Origin(),
         Trace = request.Trace,
+        Memory = request.Memory,
         Metadata = request.Metadata.Bytes,
         IsRepeated = request.Session is not null && request.IsRepeated,
         WasSent = request.WasSent,

@@ -38,6 +38,7 @@ internal sealed class StateMachineActor(
         new(machine, group, changes, guards, capabilities.Stored?.Tables) { Skipping = capabilities.Skipping };
     private readonly StateChecks _checks = new(capabilities, guards, partBytes, Context.Self, Context.GetLogger());
     private readonly SnapshotTrials? _trials = capabilities.HasTypedState ? new(machine) : null;
+    private readonly ResultPause _pause = new(Context.Self, Context.System.Scheduler);
     private LogIndex _lastApplied = LogIndex.Zero;
     private SnapshotWriting? _writing;
     private StateRestoring? _restoring;
@@ -58,6 +59,11 @@ internal sealed class StateMachineActor(
             stores);
 
     protected override void OnReceive(object message)
+    {
+        if (_pause.Receive(message) is { } next) Handle(next);
+    }
+
+    private void Handle(object message)
     {
         switch (message)
         {
@@ -98,6 +104,7 @@ internal sealed class StateMachineActor(
     {
         guards.Calls.Stop();
         _committer?.Stop();
+        _pause.Stop();
         EndSnapshot();
         adapter?.OnStopped();
     }
@@ -117,7 +124,7 @@ internal sealed class StateMachineActor(
     private void OnApply(ApplyCommitted apply)
     {
         if (apply.HasDiverged) adapter?.OnDiverged();
-        var replies = new ReplyBatches(replyAs, maxReplyBytes);
+        var replies = new ReplyBatches(replyAs, maxReplyBytes) { MakesResults = true };
         using var waiting = apply.Waiting.GetEnumerator();
         var isWaiting = waiting.MoveNext();
         foreach (var entry in apply.Entries)
@@ -130,23 +137,27 @@ internal sealed class StateMachineActor(
             if ((_writing is null && _checks.IsWanted(_lastApplied)) || _checks.IsDueAfter(entry, apply.Entries[^1]))
                 _checks.Begin(_lastApplied);
             if (!isAwaited || reply is null) continue;
-            replies.Add(waiting.Current.Client, reply with { RequestId = waiting.Current.RequestId });
+            replies.Add(waiting.Current.Client, reply with { RequestId = waiting.Current.RequestId }, waiting.Current.Memory);
             isWaiting = waiting.MoveNext();
+            if (replies.IsFull) break;
         }
 
-        if (isWaiting)
+        var rest = replies.IsFull ? apply.After(_lastApplied) : null;
+        if (isWaiting && rest is null)
             throw new InvalidOperationException(
                 $"A client waits for index {waiting.Current.Index}, which is not among those applied up to {_lastApplied}.");
         telemetry.Applied(apply.CommittedAt);
         guards.Hashes.OnApplied(_lastApplied);
-        if (apply.Entries is [.., var last]) OnBatchApplied(last);
+        var applied = rest is null ? apply.Entries : [.. apply.Entries.SkipLast(rest.Entries.Count)];
+        if (applied is [.., var last]) OnBatchApplied(last);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
         Context.Parent.Tell(Progress());
         replies.Send();
+        if (replies.IsFull) _pause.Begin(replies.Overdrawn, rest);
         changes.Announce();
         KeepSkips();
-        if (capabilities.Commands?.TakeSnapshotWish() == true || _trials?.FailsAfter(apply.Entries) == true)
+        if (capabilities.Commands?.TakeSnapshotWish() == true || _trials?.FailsAfter(applied) == true)
             Context.Parent.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);

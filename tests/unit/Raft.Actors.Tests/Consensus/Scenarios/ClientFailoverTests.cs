@@ -101,6 +101,22 @@ public sealed class ClientFailoverTests : ClientScenario
     }
 
     [Fact]
+    public async Task A_large_result_of_an_earlier_attempt_is_taken_because_the_session_may_drop_it()
+    {
+        var request = Propose(ClientOfA(), "x");
+        A.ExpectsCommands("x");
+        Advance(A, SearchAfter);
+        AllAreAsked();
+        B.Leads(term: 2);
+        B.ExpectsCommands("x");
+
+        A.Applies(new string('a', AnswerMemory.MinBytes));
+        B.Answers(id => new OutcomeUnknown(id, "Its result is no longer stored.") { IsFinal = true });
+
+        Assert.Equal(AnswerMemory.MinBytes, (await End(request)).Result.Length);
+    }
+
+    [Fact]
     public async Task A_leader_that_was_only_slow_has_its_answer_heard()
     {
         var client = ClientOfA();

@@ -12,12 +12,14 @@ public sealed class AnswerMemoryTests
     private readonly HeapBudget _heap = HeapBudget.Ample;
 
     [Fact]
-    public void An_answer_that_comes_after_its_caller_has_left_is_dropped_and_holds_nothing()
+    public void An_answer_that_comes_after_its_caller_has_left_is_not_awaited_and_holds_nothing()
     {
         var memory = new AnswerMemory(_heap);
         memory.Dispose();
 
-        Assert.False(memory.TryAdd(10_000));
+        memory.Add(10_000);
+
+        Assert.False(memory.IsRead);
         Assert.Equal(0, _heap[HeapHolder.Pages]);
     }
 
