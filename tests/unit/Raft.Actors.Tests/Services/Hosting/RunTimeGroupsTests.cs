@@ -31,9 +31,10 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         Assert.Equal("apple", await ReadAsync(2, "orders"));
         var wrong = await Assert.ThrowsAsync<GroupRefusedException>(() => _service[2].CreateAsync("orders", "others"));
         Assert.Equal("There is a group orders already, of the kind texts.", wrong.Message);
-        var listed = (await _service[2].ListAsync()).Single(group => group.Name == "orders");
+        var listed = await Eventually.GetAsync(
+            async () => (await _service[2].ListAsync()).Single(group => group.Name == "orders"),
+            group => group.Leader is not null);
         Assert.Equal(("texts", "n1 n2 n3"), (listed.Kind, string.Join(' ', listed.Members)));
-        Assert.NotNull(listed.Leader);
         Assert.Empty(listed.Problems);
     }
 
