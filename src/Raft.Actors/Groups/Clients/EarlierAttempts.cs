@@ -9,7 +9,7 @@ internal sealed class EarlierAttempts
     /// <summary>Adds the current attempt of a request.</summary>
     public void Add(ClientRequest request)
     {
-        _requests.Add(request.Id, request);
+        _requests[request.Id] = request;
         if (_ids.TryGetValue(request, out var ids)) ids.Add(request.Id);
         else _ids.Add(request, [request.Id]);
     }

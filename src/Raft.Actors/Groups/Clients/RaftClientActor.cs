@@ -265,8 +265,8 @@ internal sealed partial class RaftClientActor(
     /// </summary>
     private void SendAgain(ClientRequest request, bool isPaused = false)
     {
-        _pending.Remove(request.Id);
         if (request.Kind == RequestKind.Command && request.MayBeDone) _earlier.Add(request);
+        _pending.Remove(request.Id);
         request.Id = ++_lastId;
         _pending.Add(request.Id, request);
         request.TakeBack();

@@ -6,8 +6,8 @@ using Raft.Actors.StateMachines;
 namespace Raft.Actors.Execution;
 
 /// <summary>
-/// Keeps back the messages of a state machine until its large results have left (docs/design/memory.md). They stay in order, so to
-/// the node a pause looks like a slow command.
+/// Keeps back the messages of a state machine until its large results have left (docs/design/memory.md). They stay in order, so
+/// to the node a pause looks like a slow command.
 /// </summary>
 /// <param name="self">The state machine's actor.</param>
 /// <param name="scheduler">Ends a pause that takes too long.</param>
@@ -46,8 +46,8 @@ internal sealed class ResultPause(IActorRef self, IScheduler scheduler)
     }
 
     /// <summary>
-    /// Returns the message to handle now that this one has arrived; null if there is none. It is one for each turn, because a node
-    /// that is told something may run only after the turn.
+    /// Returns the message to handle now that this one has arrived; null if there is none. It is one for each turn, because a
+    /// node that is told something may run only after the turn.
     /// </summary>
     public object? Receive(object message)
     {
