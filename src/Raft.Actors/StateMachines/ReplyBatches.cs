@@ -21,11 +21,14 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
     /// <summary>Whether the state machine has found room for the work on these replies, so that they may take more.</summary>
     public bool AreAwaited { get; init; }
 
-    /// <summary>Whether the results are new copies. They count then, and the owner must pause once this is full.</summary>
-    public bool MakesResults { get; init; }
+    /// <summary>
+    /// Returns whether the owner would pause for a client once this is full. If not, a result without room is dropped. Null if
+    /// the results are counted elsewhere.
+    /// </summary>
+    public Func<IActorRef, bool>? WaitsFor { get; init; }
 
-    /// <summary>Holds the result that has found no room; null if all have.</summary>
-    public AnswerMemory? Overdrawn { get; private set; }
+    /// <summary>The result that has found no room; null if all have.</summary>
+    public Overdraft? Overdrawn { get; private set; }
 
     public bool IsFull => Overdrawn is not null || _largeBytes >= MaxTurnBytes;
 
@@ -37,8 +40,8 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
         if (EncodedBytes(reply) is var size && size > maxBytes)
             reply = TooLarge(reply, size);
         else if (size >= ReplyOverhead + AnswerMemory.MinBytes
-            && (reply is QueryAnswered || (reply is CommandApplied && MakesResults)))
-            reply = Counted(reply, reply.PayloadBytes(), memory ?? (client as IRemoteClient)?.Answers);
+            && (reply is QueryAnswered || (reply is CommandApplied && WaitsFor is not null)))
+            reply = Counted(client, reply, memory ?? (client as IRemoteClient)?.Answers);
 
         var bytes = EncodedBytes(reply);
         if (!_batches.TryGetValue(client, out var batch)) _batches[client] = batch = new Batch();
@@ -60,21 +63,22 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
     }
 
     /// <summary>Returns a large reply, or a small one in its place if it must be dropped.</summary>
-    private ClientReply Counted(ClientReply reply, int bytes, AnswerMemory? memory)
+    private ClientReply Counted(IActorRef client, ClientReply reply, AnswerMemory? memory)
     {
+        var bytes = reply.PayloadBytes();
         _largeBytes += bytes;
         var isRead = memory?.IsRead != false;
         if (memory is null || (isRead && memory.TryAdd(bytes, AreAwaited))) return reply;
         if (reply is not CommandApplied applied) return new Overloaded(reply.RequestId);
 
         // A client that still waits repeats the command, and gets the result that its session has kept.
-        if (!isRead || memory.IsSlow)
+        if (!isRead || !WaitsFor!(client))
             return new OutcomeUnknown(
                 reply.RequestId, $"The command was applied at index {applied.Index}, but there is no memory to send its result.")
             { IsFinal = !isRead };
 
         memory.Add(bytes);
-        Overdrawn = memory;
+        Overdrawn = new(client, memory.WhenTaken());
         return reply;
     }
 
@@ -96,3 +100,8 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
         public int Bytes { get; set; }
     }
 }
+
+/// <summary>A result that was sent although the process had no room for it.</summary>
+/// <param name="Client">Who gets it.</param>
+/// <param name="Taken">Ends when it has left.</param>
+internal sealed record Overdraft(IActorRef Client, Task Taken);

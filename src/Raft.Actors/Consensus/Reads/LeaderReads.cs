@@ -70,7 +70,7 @@ internal sealed class LeaderReads(
         if (refusal is RequestRefused { Code: not RefusalCodes.Unreadable } || proposal.Origin is not { } origin) return false;
         if (origin is SessionCommand && !proposal.IsRepeated) return false;
         if (2L * (_refusals.Count + _reads.Count + machine.Unanswered) >= node.Settings.MaxPendingReads) return false;
-        var command = new RefusedCommand(origin, Digest.Of(proposal.Command.Span), refusal);
+        var command = new RefusedCommand(origin, Digest.Of(proposal.Command.Span), refusal) { Memory = proposal.Memory };
         _refusals.Add(node.Sender, command, uncommitted);
         return true;
     }

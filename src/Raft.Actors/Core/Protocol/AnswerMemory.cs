@@ -12,13 +12,9 @@ internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
 
     private long _held;
     private int _isDisposed;
-    private volatile bool _isSlow;
     private TaskCompletionSource? _taken;
 
     public bool IsEmpty => Volatile.Read(ref _held) == 0;
-
-    /// <summary>Whether a state machine has waited in vain for the answers that are still held.</summary>
-    public bool IsSlow => _isSlow && !IsEmpty;
 
     /// <summary>Whether anybody would read a further answer.</summary>
     public bool IsRead => Volatile.Read(ref _isDisposed) == 0;
@@ -49,8 +45,6 @@ internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
         return IsEmpty ? Task.CompletedTask : taken.Task;
     }
 
-    public void OnNotTaken() => _isSlow = !IsEmpty;
-
     /// <summary>A message of this size has left, which may have had an answer.</summary>
     public void OnSent(int bytes)
     {
@@ -72,9 +66,7 @@ internal sealed class AnswerMemory(HeapBudget heap) : IDisposable
         while (held > 0 && Interlocked.CompareExchange(ref _held, Math.Max(0, held - bytes), held) != held);
         if (held == 0) return;
         heap.Add(HeapHolder.Pages, -Math.Min(held, bytes));
-        if (held > bytes) return;
-        _isSlow = false;
-        Interlocked.Exchange(ref _taken, null)?.SetResult();
+        if (held <= bytes) Interlocked.Exchange(ref _taken, null)?.SetResult();
     }
 }
 

@@ -202,11 +202,10 @@ internal sealed partial class RaftClientActor(
         RetryWhileRequestsWait();
     }
 
-    /// <summary>The session may have dropped a large result by the time that the repetition of its command is applied.</summary>
+    /// <summary>The session may have dropped a result by the time that the repetition of its command is applied.</summary>
     private void OnLate(ClientReply reply)
     {
-        if (reply is not CommandApplied { Result.Length: >= AnswerMemory.MinBytes }) return;
-        if (_earlier.Find(reply.RequestId) is not { } request) return;
+        if (reply is not CommandApplied || _earlier.Find(reply.RequestId) is not { } request) return;
 
         // The reply says nothing about when the current attempt reached the session.
         request.TakeBack();
@@ -260,7 +259,7 @@ internal sealed partial class RaftClientActor(
     }
 
     /// <summary>
-    /// Puts a request back, with a new id: the client ignores late or repeated replies to the previous attempt, except a large
+    /// Puts a request back, with a new id: the client ignores late or repeated replies to the previous attempt, except its
     /// result. The sequence number stays, so that the group applies the command once.
     /// </summary>
     private void SendAgain(ClientRequest request, bool isPaused = false)

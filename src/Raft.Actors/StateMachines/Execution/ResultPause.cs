@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Execution;
@@ -19,19 +18,22 @@ internal sealed class ResultPause(IActorRef self, IScheduler scheduler)
     private static readonly object NextTurn = new Turn();
 
     private readonly Queue<object> _held = new();
+    private readonly List<Overdraft> _overdue = [];
     private ApplyCommitted? _rest;
     private End? _end;
     private ICancelable? _timer;
     private bool _isTurnSent;
 
-    /// <param name="overdrawn">Holds the results to wait for; null to end only the turn.</param>
+    /// <summary>Returns false for a client that has let a pause run out, until it has taken that result.</summary>
+    public bool WaitsFor(IActorRef client) => !_overdue.Exists(one => !one.Taken.IsCompleted && one.Client.Equals(client));
+
+    /// <param name="overdrawn">The result to wait for; null to end only the turn.</param>
     /// <param name="rest">The entries of the batch that are not applied yet.</param>
-    public void Begin(AnswerMemory? overdrawn, ApplyCommitted? rest)
+    public void Begin(Overdraft? overdrawn, ApplyCommitted? rest)
     {
-        var taken = overdrawn?.WhenTaken() ?? Task.CompletedTask;
-        var end = new End(overdrawn, taken);
+        var end = new End(overdrawn);
         (_end, _rest) = (end, rest);
-        if (taken.IsCompleted)
+        if (overdrawn is not { Taken: { IsCompleted: false } taken })
         {
             self.Tell(end, ActorRefs.NoSender);
             return;
@@ -55,7 +57,8 @@ internal sealed class ResultPause(IActorRef self, IScheduler scheduler)
         {
             if (end != _end) return null;
             Stop();
-            if (!end.Taken.IsCompleted) end.Overdrawn!.OnNotTaken();
+            if (end.Overdrawn is { } overdrawn) _overdue.Add(overdrawn);
+            _overdue.RemoveAll(one => one.Taken.IsCompleted);
             _end = null;
         }
         else
@@ -83,10 +86,8 @@ internal sealed class ResultPause(IActorRef self, IScheduler scheduler)
     private sealed class Turn : IDeadLetterSuppression;
 
     /// <summary>Ends one pause. It may arrive twice, and after the actor has stopped.</summary>
-    private sealed class End(AnswerMemory? overdrawn, Task taken) : IDeadLetterSuppression
+    private sealed class End(Overdraft? overdrawn) : IDeadLetterSuppression
     {
-        public AnswerMemory? Overdrawn => overdrawn;
-
-        public Task Taken => taken;
+        public Overdraft? Overdrawn => overdrawn;
     }
 }

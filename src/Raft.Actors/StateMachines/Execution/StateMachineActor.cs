@@ -124,7 +124,7 @@ internal sealed class StateMachineActor(
     private void OnApply(ApplyCommitted apply)
     {
         if (apply.HasDiverged) adapter?.OnDiverged();
-        var replies = new ReplyBatches(replyAs, maxReplyBytes) { MakesResults = true };
+        var replies = new ReplyBatches(replyAs, maxReplyBytes) { WaitsFor = _pause.WaitsFor };
         using var waiting = apply.Waiting.GetEnumerator();
         var isWaiting = waiting.MoveNext();
         foreach (var entry in apply.Entries)
@@ -217,7 +217,7 @@ internal sealed class StateMachineActor(
 
     private void OnAnswer(AnswerQueries answer)
     {
-        var replies = new ReplyBatches(replyAs, maxReplyBytes);
+        var replies = new ReplyBatches(replyAs, maxReplyBytes) { WaitsFor = static _ => false };
         foreach (var query in answer.Queries)
         {
             var reply = answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(answer, query);

@@ -101,7 +101,7 @@ public sealed class ClientFailoverTests : ClientScenario
     }
 
     [Fact]
-    public async Task A_large_result_of_an_earlier_attempt_is_taken_because_the_session_may_drop_it()
+    public async Task The_result_of_an_earlier_attempt_is_taken_because_the_session_may_drop_it()
     {
         var request = Propose(ClientOfA(), "x");
         A.ExpectsCommands("x");
@@ -110,10 +110,10 @@ public sealed class ClientFailoverTests : ClientScenario
         B.Leads(term: 2);
         B.ExpectsCommands("x");
 
-        A.Applies(new string('a', AnswerMemory.MinBytes));
+        A.Applies("first");
         B.Answers(id => new OutcomeUnknown(id, "Its result is no longer stored.") { IsFinal = true });
 
-        Assert.Equal(AnswerMemory.MinBytes, (await End(request)).Result.Length);
+        Assert.Equal("first", TextMachine.Text((await End(request)).Result));
     }
 
     [Fact]
