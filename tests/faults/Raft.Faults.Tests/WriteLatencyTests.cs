@@ -36,7 +36,7 @@ public sealed class WriteLatencyTests
     private static WriteLatency Of(IReadOnlyList<TimedWrite> writes) => WriteLatency.Of(writes, Seconds(10), Seconds(20));
 
     private static TimedWrite Write(double begun, double ended, Fate fate = Fate.Answered) =>
-        new(Seconds(begun), Seconds(ended), fate);
+        new(Node: 0, Seconds(begun), Seconds(ended), fate);
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Faults.Load;
 using Raft.Faults.Network;
+using Raft.Simulation.Histories;
 
 namespace Raft.Faults.Cluster;
 
@@ -97,6 +100,13 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
 
     /// <summary>Whether a node runs.</summary>
     public bool IsRunning(int node) => _nodes[node] is not null;
+
+    /// <summary>
+    /// Sends a write to a node, whatever its answer. A process builds its routes and compiles their code at the first request,
+    /// which on busy processors takes longer than a client waits.
+    /// </summary>
+    public Task WarmAsync(int node) =>
+        new KeyValueHttp(http).SendAsync(UrlOf(node), new PutInput("warm", "warm", WriteCondition.None));
 
     /// <summary>Waits until a running node has printed a line since it was started.</summary>
     /// <exception cref="TimeoutException">It did not print the line in time.</exception>

@@ -61,6 +61,7 @@ internal static class MembersFaults
     {
         await cluster.StartAsync(node);
         await cluster.WaitForLineAsync(node, "has no cluster yet", Patience, cancellationToken);
+        await cluster.WarmAsync(node);
     }
 
     private static int SpareOf(FaultCluster cluster) =>

@@ -17,7 +17,7 @@ internal sealed class KeepingClient(int number, Roster members, KeyValueHttp htt
         var key = $"{keys.KeptPrefix}{_number}-{++_writes}";
         var begun = recorder.Now;
         var result = await http.SendAsync(FaultCluster.UrlOf(node), new PutInput(key, "kept", WriteCondition.None));
-        recorder.EndKept(key, begun, result);
+        recorder.EndKept(key, node, begun, result);
         return result.Fate;
     }
 }

@@ -15,6 +15,9 @@ internal sealed class Recorder
     private readonly long _begun = Stopwatch.GetTimestamp();
     private long _steps;
 
+    /// <summary>When the recorder was created, by the clock of the nodes' logs.</summary>
+    public DateTime CreatedAt { get; } = DateTime.UtcNow;
+
     /// <summary>The time since the recorder was created.</summary>
     public TimeSpan Now => Stopwatch.GetElapsedTime(_begun);
 
@@ -79,13 +82,14 @@ internal sealed class Recorder
 
     /// <summary>A write of a key that no other client writes has ended.</summary>
     /// <param name="key">The key.</param>
+    /// <param name="node">The node that the write was sent to.</param>
     /// <param name="begun">When the write began.</param>
     /// <param name="result">How it ended.</param>
-    public void EndKept(string key, TimeSpan begun, CallResult result)
+    public void EndKept(string key, int node, TimeSpan begun, CallResult result)
     {
         lock (_lock)
         {
-            _keptWrites.Add(new TimedWrite(begun, Now, result.Fate));
+            _keptWrites.Add(new TimedWrite(node, begun, Now, result.Fate));
             if (result.Fate != Fate.Answered) return;
             _keptKeys.Add(key);
             NoteWrite(result);
