@@ -14,7 +14,11 @@ using Xunit;
 
 namespace Raft.Host.Tests.Services.Placement;
 
-/// <summary>A service with placement in which no replica has to move.</summary>
+/// <summary>
+/// A service with placement in which no replica has to move. No other test runs meanwhile: these expect that leaders stay, and
+/// that processes answer within a second.
+/// </summary>
+[Collection(nameof(Processes.ProcessTests))]
 [Trait(Lane.Name, Lane.Soak)]
 public sealed class SettledServiceTests
 {
@@ -55,7 +59,9 @@ public sealed class SettledServiceTests
         {
             Assert.Empty((await inspector.GetRunningAsync()).SilentGroups);
             Assert.Equal(1, Assert.Single((await inspector.GetMethodsAsync()).Methods).Done);
-            Assert.NotNull(Assert.Single((await inspector.FindAsync("Till", "a", ReadConsistency.Stale)).Commands).Duration);
+            var actor = await inspector.FindAsync("Till", "a", ReadConsistency.Stale);
+            Assert.True(actor.HasLeaderAnswered);
+            Assert.NotNull(Assert.Single(actor.Commands).Duration);
             Assert.True(await IsHibernatingAsync(fleet));
         }
     }
