@@ -17,7 +17,7 @@ internal sealed class ActorTopics(IActorClient client, ActorSystem system) : ITo
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private IRaftGroup Group => RaftGroups.Get(system).GetGroup("actors-0");
+    private RaftGroup Group => RaftGroups.Get(system).GetGroup("actors-0");
 
     public static async Task<ITopicService> StartAsync(
         WebApplicationBuilder builder, int number, int nodes, int firstPort, string data)

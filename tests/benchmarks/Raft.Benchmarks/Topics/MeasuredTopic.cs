@@ -46,7 +46,7 @@ internal sealed class MeasuredTopic(ITopicService service, string name, int subs
     /// <summary>Waits until each subscriber has stored each event, and fails if one has more.</summary>
     public Task CheckAsync() => ForAllAsync(number => AwaitAsync(number, TimeSpan.FromMilliseconds(20)));
 
-    private Task ForAllAsync(Func<int, Task> read) =>
+    private Task<LoadResult> ForAllAsync(Func<int, Task> read) =>
         StateNode.CheckedAsync(LoadGenerator.RunAsync(Readers, i => i < subscribers, (_, i) => read(i)));
 
     private async Task AwaitAsync(int number, TimeSpan pause)

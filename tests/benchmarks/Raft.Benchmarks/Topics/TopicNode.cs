@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
-using Raft.Benchmarks.Calls;
 using Raft.Benchmarks.Processes;
 using Raft.Host.Commands.Testing;
 using GrainService = Raft.Benchmarks.Calls.GrainService;
