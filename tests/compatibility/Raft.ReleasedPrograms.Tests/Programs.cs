@@ -88,12 +88,16 @@ internal static class Programs
             new("POST /carts/ann/items?product=tea&count=2", """200 {"product":"tea","count":2,"reservation":1}"""),
             new("POST /carts/bob/items?product=tea&count=2", "409 …Only 1 of tea left.…"),
             new("POST /carts/ann/checkout", """200 [{"product":"tea","count":2,"reservation":1}]""")),
-        Example(release, "Carts", new("PUT /carts/ann/tea", """200 ["tea"]"""), new("GET /carts/ann", """200 ["tea"]""")),
+        Example(release, "Carts", CallOfCart("PUT /carts/ann/tea"), CallOfCart("GET /carts/ann")),
         new("examples/Counter", release.Below("examples/Counter/", "Service/")),
 
         // Its hundred seeds would take too long.
         new("examples/Bank.Simulation", release.Below("examples/Bank.Simulation/", "Service/")),
     ];
+
+    /// <summary>The example gives a cart three seconds, and its readiness says nothing of the shards.</summary>
+    private static Call CallOfCart(string request) =>
+        new(request, """200 ["tea"]""") { NotYet = "504 …Repeat the request.…" };
 
     /// <summary>Its settings lose two of their three nodes, to save time.</summary>
     private static FrozenProgram Example(FrozenSources release, string name, params Call[] calls) => new(
